@@ -140,7 +140,8 @@ cluster
   .command("restore <file>")
   .description("make a new cluster of this node from a file of `etcdctl snapshot save`")
   .option("--replace", "let the data go that is there")
-  .action(async (file: string, own: { replace?: boolean }) => {
+  .option("--min-id-epoch <number>", "the lowest epoch for ids, as the last restore printed it")
+  .action(async (file: string, own: { replace?: boolean; minIdEpoch?: string }) => {
     print(await verbs.restoreCluster({ home: home(), file, ...own }));
   });
 

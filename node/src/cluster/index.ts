@@ -51,6 +51,7 @@ export {
   type Partition,
   type PartitionGroup,
 } from "./partitions.ts";
+export { reservedIdsFromEntry, reservedIdsKey } from "./reserved-ids.ts";
 export { isReadOnly } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
 export type { WatchBatch, Watcher } from "./watches.ts";

@@ -1,13 +1,17 @@
 /** Up to where ids are reserved. Each leader hands them out of a reservation of its own. */
 import { bigEndian, fromBigEndian, ok, refused, type Result } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { nextEpoch, reserve } from "#obelisk";
+import { epochOf, firstIdOfEpoch, reserve } from "#obelisk";
 import { ClusterError } from "./errors.ts";
-import type { MachineStore } from "./machine-store.ts";
+import { Notes, type MachineStore } from "./machine-store.ts";
 import type { Answer } from "./outcome.ts";
+import { noteKey } from "./table-keys.ts";
 
 const name = "ids";
 const idBytes = 8;
+
+/** The one entry of the table that `ReservedIds` keeps. */
+export const reservedIdsKey: Uint8Array = noteKey(name);
 
 export class ReservedIds {
   readonly #store: MachineStore;
@@ -25,10 +29,14 @@ export class ReservedIds {
 
   /**
    * For whoever restores a backup, before its cluster starts: ids that were given out after the
-   * backup was made are not known to it.
+   * backup was made are not known to it. It goes up by one, or further to reach `epochMin`.
    */
-  raiseEpoch(): void {
-    this.#save(nextEpoch(this.#end));
+  raiseEpoch(epochMin = 0): void {
+    this.#save(firstIdOfEpoch(Math.max(this.epoch + 1, epochMin)));
+  }
+
+  get epoch(): number {
+    return epochOf(this.#end);
   }
 
   get #end(): bigint {
@@ -39,4 +47,14 @@ export class ReservedIds {
   #save(end: bigint): void {
     this.#store.set(name, bigEndian(end, idBytes));
   }
+}
+
+/** From that entry alone, without loading a machine. The notes tell what to write back. */
+export function reservedIdsFromEntry(saved: Uint8Array | undefined): {
+  readonly ids: ReservedIds;
+  readonly notes: Notes;
+} {
+  const notes = new Notes();
+  if (saved !== undefined) notes.load(name, saved);
+  return { ids: new ReservedIds(notes), notes };
 }

@@ -18,6 +18,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `MEMBER_UNKNOWN`: no member, or no new one, is named so.
  * - `PARTITION_UNKNOWN`: no partition has that number.
  * - `BACKUP_UNUSABLE`: the file holds no cluster's data, or not all of it.
+ * - `EPOCH_INVALID`: ids have no such epoch.
  * - `DATA_PRESENT`: the home holds data that would be lost.
  */
 export type CommandErrorCode =
@@ -38,6 +39,7 @@ export type CommandErrorCode =
   | "MEMBER_UNKNOWN"
   | "PARTITION_UNKNOWN"
   | "BACKUP_UNUSABLE"
+  | "EPOCH_INVALID"
   | "DATA_PRESENT";
 
 /** What a verb could not do; its message is one line for the operator. */

@@ -6,6 +6,7 @@
 export {
   BackupError,
   IdGiver,
+  loadIdEpoch,
   openMember,
   restoreState,
   type ChainLink,

@@ -3,4 +3,13 @@
  * which numbers are reserved, and the leader hands them out of memory.
  */
 export { IdAllocator, type IdEffect, type IdInput } from "./id-allocator.ts";
-export { firstIdAt, idCountMax, nextEpoch, reserve, type IdRange } from "./scarab-id.ts";
+export {
+  epochMax,
+  epochOf,
+  firstIdAt,
+  firstIdOfEpoch,
+  idCountMax,
+  nextEpoch,
+  reserve,
+  type IdRange,
+} from "./scarab-id.ts";

@@ -16,6 +16,7 @@ const idEnd = 1n << 63n;
 /** 2024-01-01T00:00:00Z. */
 const beginningMs = 1_704_067_200_000n;
 
+export const epochMax: number = epochOf(idEnd - 1n);
 /** So many may be asked for at once. */
 export const idCountMax: number = 2 ** 20;
 /** Of 2^14 numbers for each. */
@@ -38,6 +39,15 @@ export function firstIdAt(floor: bigint, nowMs: bigint): bigint {
 /** The first id of the next epoch. */
 export function nextEpoch(floor: bigint): bigint {
   return ((floor >> epochShift) + 1n) << epochShift;
+}
+
+export function epochOf(id: bigint): number {
+  return Number(id >> epochShift);
+}
+
+/** Beyond the last epoch it is the end of all ids: none can be reserved from there. */
+export function firstIdOfEpoch(epoch: number): bigint {
+  return epoch > epochMax ? idEnd : BigInt(epoch) << epochShift;
 }
 
 /** All below the floor were reserved before. Nothing once all numbers are. */

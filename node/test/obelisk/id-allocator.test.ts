@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { firstIdAt, IdAllocator, nextEpoch, reserve, type IdEffect } from "#obelisk";
+import {
+  firstIdAt,
+  firstIdOfEpoch,
+  IdAllocator,
+  nextEpoch,
+  reserve,
+  type IdEffect,
+} from "#obelisk";
 
 const nowMs = 1_800_000_000_000n;
 const epochOf = (id: bigint): bigint => id >> 55n;
@@ -29,6 +36,8 @@ describe("an id", () => {
     const last = (1n << 63n) - 1n;
     assert.deepEqual(reserve(last, { nowMs: 0n, count: 1n }), { first: last, end: last + 1n });
     assert.equal(reserve(last, { nowMs: 0n, count: 2n }), undefined);
+    assert.notEqual(reserve(firstIdOfEpoch(255), { nowMs, count: 1n }), undefined);
+    assert.equal(reserve(firstIdOfEpoch(256), { nowMs, count: 1n }), undefined);
   });
 });
 

@@ -14,8 +14,9 @@ import {
   textFromTcpAddress,
   type Config,
 } from "#config";
-import { BackupError, restoreState } from "#drivers";
+import { BackupError, loadIdEpoch, restoreState } from "#drivers";
 import { openTable } from "#io";
+import { epochMax } from "#obelisk";
 import { PortError } from "#ports";
 import { CommandError } from "../command-error.ts";
 import { refuseOutside } from "./refuse-outside.ts";
@@ -25,29 +26,33 @@ export interface RestoreOptions {
   readonly file: string;
   /** Whether data that is there may go. */
   readonly replace?: boolean | undefined;
+  /** The lowest epoch that ids may have from now on, as the operator wrote it. */
+  readonly minIdEpoch?: string | undefined;
 }
 
 /** Behind the file's other bytes stands their SHA-256, as etcd has it. */
 const hashBytes = 32;
 
 /**
- * @throws CommandError `BACKUP_UNUSABLE`, `DATA_PRESENT`, `HOME_IN_USE`, `ENGINE_OUTSIDE`, with
- * nothing changed
+ * @throws CommandError `BACKUP_UNUSABLE`, `DATA_PRESENT`, `HOME_IN_USE`, `ENGINE_OUTSIDE`,
+ * `EPOCH_INVALID`, with nothing changed
  */
 export async function restoreCluster(options: RestoreOptions): Promise<string> {
   const { home, file } = options;
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
   refuseOutside(config, () => `use etcd's own command: etcdutl snapshot restore ${file}`);
+  const epochAsked = epochFromText(options.minIdEpoch ?? "1");
   const size = await verifiedSize(file);
   const place = join(homePaths(home).data, "cluster");
-  await refusePresent(place, options);
+  const idEpochMin = Math.max(epochAsked, (await replacedEpoch(place, options)) + 1);
   const [unfinished, replaced] = [`${place}.new`, `${place}.old`];
   rmSync(unfinished, { recursive: true, force: true });
   const table = await openTable(join(unfinished, "data.db"));
+  let epoch: number;
   try {
     const content = createReadStream(file, { end: size - 1 });
-    await restoreState({ table, file: content, member: memberOf(config) });
+    epoch = await restoreState({ table, file: content, member: memberOf(config), idEpochMin });
   } catch (error) {
     await table.close();
     rmSync(unfinished, { recursive: true, force: true });
@@ -59,8 +64,24 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   rmSync(replaced, { recursive: true, force: true });
   return (
     `${home} holds the data of ${file}, as the only member of a new cluster; ` +
-    "start it, and let others join with `pyralogd cluster member add`"
+    "start it, and let others join with `pyralogd cluster member add`\n" +
+    textFromEpoch(epoch)
   );
+}
+
+function epochFromText(text: string): number {
+  const epoch = Number(text);
+  if (/^\d+$/.test(text) && epoch >= 1 && epoch <= epochMax) return epoch;
+  throw new CommandError({
+    code: "EPOCH_INVALID",
+    message: `--min-id-epoch takes a whole number from 1 to ${epochMax}, not "${text}"`,
+  });
+}
+
+function textFromEpoch(epoch: number): string {
+  if (epoch > epochMax) return "it gives out no ids any more: all their epochs are used";
+  if (epoch === epochMax) return `its ids have epoch ${epoch}, which is the last one`;
+  return `its ids have epoch ${epoch}; give the next restore --min-id-epoch ${epoch + 1}`;
 }
 
 function memberOf(config: Config): Parameters<typeof restoreState>[0]["member"] {
@@ -94,8 +115,9 @@ async function verifiedSize(file: string): Promise<number> {
   throw unusable(file, "it is damaged or cut off, as its checksum tells");
 }
 
-async function refusePresent(place: string, { home, replace }: RestoreOptions): Promise<void> {
-  if (!existsSync(place) || readdirSync(place).length === 0) return;
+/** Of the ids of the data that is there, if that may go. Zero where none can be read. */
+async function replacedEpoch(place: string, { home, replace }: RestoreOptions): Promise<number> {
+  if (!existsSync(place) || readdirSync(place).length === 0) return 0;
   if (replace !== true) {
     throw new CommandError({
       code: "DATA_PRESENT",
@@ -104,15 +126,16 @@ async function refusePresent(place: string, { home, replace }: RestoreOptions): 
         "or let that data go with --replace",
     });
   }
-  await refuseRunning(place, home);
-}
-
-async function refuseRunning(place: string, home: string): Promise<void> {
   try {
-    await (await openTable(join(place, "data.db"))).close();
+    const table = await openTable(join(place, "data.db"));
+    try {
+      return await loadIdEpoch(table);
+    } finally {
+      await table.close();
+    }
   } catch (error) {
     // What is damaged may be replaced.
-    if (!(error instanceof PortError) || error.code !== "LOCKED") return;
+    if (!(error instanceof PortError) || error.code !== "LOCKED") return 0;
     throw new CommandError({
       code: "HOME_IN_USE",
       message: `the node of ${home} runs; stop it first`,

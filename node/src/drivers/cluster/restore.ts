@@ -1,7 +1,7 @@
 /** Makes the first member of a new cluster from what `backup` wrote. */
 import { assert, ChainError, concatBytes, emptyBytes, equalBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { clusterIdOf, Members, restoredNote } from "#cluster";
+import { clusterIdOf, Members, reservedIdsFromEntry, reservedIdsKey, restoredNote } from "#cluster";
 import type { Table, TableWrite } from "#ports";
 import { GroupTable } from "#storage";
 import { backupMagic, lengthBytes, recordWire } from "./backup.ts";
@@ -13,13 +13,16 @@ export class BackupError extends ChainError<"BACKUP_UNKNOWN"> {}
 /** Each is synced: few large ones are faster. */
 const batchBytes = 4 * 1024 * 1024;
 
+/** Gives the epoch of the new cluster's ids, which is above the backup's. */
 export async function restoreState(parts: {
   /** An empty one. */
   readonly table: Table;
   /** The file, whose checksum is known to be right. */
   readonly file: AsyncIterable<Uint8Array>;
   readonly member: etcd.Member;
-}): Promise<void> {
+  /** Above the epochs that were used since the backup was made, as far as they are known. */
+  readonly idEpochMin?: number;
+}): Promise<number> {
   const table = await GroupTable.open(parts.table);
   let about = aboutWire.empty();
   let batch: TableWrite[] = [];
@@ -48,8 +51,21 @@ export async function restoreState(parts: {
     // All keys are in the one table: the new cluster may be split again.
     partitions: undefined,
   };
+  const { ids, notes } = reservedIdsFromEntry(table.reader().getSync(reservedIdsKey));
+  ids.raiseEpoch(parts.idEpochMin);
   // The chain has gone on since the backup was made.
-  await table.write([{ key: aboutKey, value: aboutWire.encode(own) }, restoredNote]);
+  await table.write([
+    { key: aboutKey, value: aboutWire.encode(own) },
+    restoredNote,
+    ...notes.takeWrites(),
+  ]);
+  return ids.epoch;
+}
+
+/** Of the member whose table it is. */
+export async function loadIdEpoch(table: Table): Promise<number> {
+  const state = await GroupTable.open(table);
+  return reservedIdsFromEntry(state.reader().getSync(reservedIdsKey)).ids.epoch;
 }
 
 async function* recordsOf(

@@ -63,4 +63,26 @@ describe("pyralogd cluster restore", function () {
     await assert.rejects(restoreCluster({ home, file: root }), { code: "BACKUP_UNUSABLE" });
     assert.ok(!existsSync(join(home, "data/cluster")));
   });
+
+  it("takes an epoch for ids above that of the backup and of the data it replaces", async () => {
+    assert.match(await restoreCluster({ home, file }), /have epoch 1; .* --min-id-epoch 2$/);
+    assert.match(await restoreCluster({ home, file, replace: true }), /have epoch 2;/);
+  });
+
+  const restore = (minIdEpoch: string): Promise<string> =>
+    restoreCluster({ home, file, replace: true, minIdEpoch });
+
+  it("raises the epoch as far as it is told, and never lowers it", async () => {
+    assert.match(await restore("7"), /have epoch 7;/);
+    assert.match(await restore("3"), /have epoch 8;/);
+    assert.match(await restore("255"), /epoch 255, which is the last/);
+    assert.match(await restore("1"), /no ids any more/);
+  });
+
+  it("EPOCH_INVALID: what is no number from 1 to 255", async () => {
+    for (const minIdEpoch of ["0", "256", "-1", "1.5", "1e1", "next", ""]) {
+      await assert.rejects(restoreCluster({ home, file, minIdEpoch }), { code: "EPOCH_INVALID" });
+    }
+    assert.ok(!existsSync(join(home, "data/cluster")));
+  });
 });
