@@ -25,7 +25,7 @@ const faults: readonly Fault[] = [
 ];
 
 export interface LeadersLost {
-  /** From each fault to the first write that was begun after it and acknowledged. */
+  /** From the order of each fault to a write begun after it and acknowledged under a new leader. */
   readonly gapsMs: readonly number[];
   readonly acknowledged: number;
 }
@@ -41,10 +41,10 @@ export async function loseLeaders(
   try {
     for (let round = 0; round < rounds; round++) {
       const fault = defined(faults[round % faults.length], "there are faults");
-      const leader = await leaderOf(nodes);
-      const begun = performance.now();
+      const { leader, term } = await leaderOf(nodes);
+      const orderedMs = performance.now();
       await order(network, { order: fault.begin, leader });
-      const gapMs = await load.goesOn(begun);
+      const gapMs = await load.goesOn({ orderedMs, confirmedMs: performance.now(), term });
       gapsMs.push(gapMs);
       say(`${leader.name}, the leader, was ${fault.name}: writes went on after ${gapMs} ms`);
       await order(network, { order: fault.end, leader });
@@ -68,12 +68,16 @@ function order(
   return sendOrder(control, { order: what, node: "", sides });
 }
 
-async function leaderOf(nodes: readonly NetworkNode[]): Promise<NetworkNode> {
+async function leaderOf(
+  nodes: readonly NetworkNode[],
+): Promise<{ readonly leader: NetworkNode; readonly term: bigint }> {
   const end = performance.now() + backMsMax;
   while (performance.now() < end) {
     for (const node of nodes) {
       const status = await ask(node, (data) => data.call(dataMethods.status, {}));
-      if (status !== undefined && status.leader === status.header?.memberId) return node;
+      if (status !== undefined && status.leader === status.header?.memberId) {
+        return { leader: node, term: status.raftTerm };
+      }
     }
     await sleep(100);
   }

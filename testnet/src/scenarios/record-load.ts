@@ -12,6 +12,16 @@ const stillMsMax = 60_000;
 interface Written {
   readonly begunMs: number;
   readonly doneMs: number;
+  /** Of the member that answered. */
+  readonly term: bigint;
+}
+
+interface LeaderLoss {
+  /** Before the fault was ordered, and after the order was answered. */
+  readonly orderedMs: number;
+  readonly confirmedMs: number;
+  /** In which the lost leader led. */
+  readonly term: bigint;
 }
 
 export class Load {
@@ -20,7 +30,7 @@ export class Load {
   readonly acknowledged = new Set<string>();
   readonly #writers: readonly Promise<void>[];
   readonly #connections = new Set<DataNode>();
-  #last: Written = { begunMs: 0, doneMs: 0 };
+  #last: Written = { begunMs: 0, doneMs: 0, term: 0n };
   #isOver = false;
 
   constructor(nodes: readonly NetworkNode[]) {
@@ -31,15 +41,18 @@ export class Load {
     );
   }
 
-  /** Milliseconds from then until a write was acknowledged that had been begun later. */
-  async goesOn(sinceMs: number): Promise<number> {
-    while (this.#last.begunMs < sinceMs) {
-      if (performance.now() - sinceMs > stillMsMax) {
+  /**
+   * Milliseconds from the order until a write that was begun after it is acknowledged in a later
+   * term. Time alone would not tell: nodes hear of a cut link after the order is answered.
+   */
+  async goesOn({ orderedMs, confirmedMs, term }: LeaderLoss): Promise<number> {
+    while (this.#last.begunMs < confirmedMs || this.#last.term <= term) {
+      if (performance.now() - orderedMs > stillMsMax) {
         throw new ScenarioError({ code: "TOO_SLOW", message: "nobody can write any more" });
       }
       await sleep(5);
     }
-    return Math.ceil(this.#last.doneMs - sinceMs);
+    return Math.ceil(this.#last.doneMs - orderedMs);
   }
 
   async stop(): Promise<void> {
@@ -55,10 +68,14 @@ export class Load {
       const pair = { key: bytesFromText(key), value: bytesFromText(key) };
       const begunMs = performance.now();
       try {
-        await data.call(dataMethods.put, { ...etcd.putRequestWire.empty(), ...pair });
+        const { header } = await data.call(dataMethods.put, {
+          ...etcd.putRequestWire.empty(),
+          ...pair,
+        });
         this.acknowledged.add(key);
         const doneMs = performance.now();
-        if (begunMs > this.#last.begunMs) this.#last = { begunMs, doneMs };
+        const term = header?.raftTerm ?? 0n;
+        if (begunMs > this.#last.begunMs) this.#last = { begunMs, doneMs, term };
       } catch {
         // Whether it took effect is not known, so its key is never used again.
         this.#connections.delete(data);
