@@ -16,6 +16,7 @@ import {
 import type { Caller } from "./grpc/index.ts";
 import { inTime } from "./in-time.ts";
 import { etcdLimits as limits } from "./limits.ts";
+import { WatchQuota } from "./watch-quota.ts";
 
 export interface DoorOptions {
   readonly backend: ClusterBackend;
@@ -29,6 +30,7 @@ type Request = Partial<etcd.InternalRaftRequest>;
 export class ClusterDoor {
   readonly backend: ClusterBackend;
   readonly nowSecond: () => number;
+  readonly watchQuota: WatchQuota = new WatchQuota();
 
   constructor({ backend, nowSecond }: DoorOptions) {
     this.backend = backend;

@@ -15,6 +15,9 @@ export const etcdLimits = {
   leaderLookMs: 1000,
   leaderLooksMissedMax: 3,
   watchesPerStreamMax: 10_000,
+  /** Of all streams of a node together: the watches, and their keys and range ends. */
+  watchesMax: 100_000,
+  watchKeyBytesMax: 16 * 1024 * 1024,
   /** Answers to requests of a watch stream that wait to be sent, before it is read no further. */
   watchControlsMax: 16,
   /** Events read at once for one watch; a single revision may be more. */
@@ -42,6 +45,11 @@ export const etcdLimits = {
   },
 } as const;
 
+assert(
+  etcdLimits.watchesPerStreamMax < etcdLimits.watchesMax,
+  "one stream leaves watches to others",
+);
+assert(etcdLimits.messageBytesMax < etcdLimits.watchKeyBytesMax, "any key can be watched");
 assert(
   etcdLimits.messageBytesMax > requestLimits.requestBytesMax + etcdLimits.requestFrameBytes,
   "a request that is too large arrives, to be refused in etcd's words",

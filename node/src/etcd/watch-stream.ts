@@ -46,7 +46,7 @@ export class WatchStream {
     } finally {
       clearInterval(timer);
       this.#isOver = true;
-      for (const { watcher } of this.#watches.values()) watcher.cancel();
+      for (const id of this.#watches.keys()) this.#remove(id);
       this.#wakeSender?.();
       this.#wakeReceiver?.();
     }
@@ -60,7 +60,8 @@ export class WatchStream {
         });
       }
       const request = await this.#call.receive();
-      if (request === undefined) return;
+      // Nobody would remove a watch that is created after the end.
+      if (request === undefined || this.#isOver) return;
       if (request.createRequest !== undefined) this.#create(request.createRequest);
       if (request.cancelRequest !== undefined) this.#cancel(request.cancelRequest.watchId);
       if (request.progressRequest !== undefined) this.#isProgressAsked = true;
@@ -92,9 +93,7 @@ export class WatchStream {
   }
 
   #create(request: etcd.WatchCreateRequest): void {
-    // The empty key means the first one.
-    const key = request.key.length === 0 ? new Uint8Array(1) : request.key;
-    const asked = { ...request, key };
+    const asked = keptOf(request);
     const cancelReason = this.#refusalOf(asked);
     if (cancelReason !== undefined) {
       this.#control({ watchId: noWatchId, created: true, canceled: true, cancelReason });
@@ -108,6 +107,7 @@ export class WatchStream {
     const watcher = this.#door.backend.machine.watch(asked, wake);
     const watch: Watch = { id, request: asked, watcher, isQuiet: false };
     this.#watches.set(id, watch);
+    this.#door.watchQuota.take(asked);
     this.#ready.add(watch);
     this.#control({ watchId: id, created: true });
   }
@@ -121,9 +121,12 @@ export class WatchStream {
     return (checkWatchRequest(request) ?? this.#placeRefusalOf(request))?.message;
   }
 
-  #placeRefusalOf({ watchId }: etcd.WatchCreateRequest): ClusterError | undefined {
+  #placeRefusalOf(request: etcd.WatchCreateRequest): ClusterError | undefined {
+    const { watchId } = request;
     if (watchId !== 0n && this.#watches.has(watchId)) return new ClusterError("WATCH_ID_DUPLICATE");
-    const isFull = this.#watches.size >= limits.watchesPerStreamMax;
+    const isFull =
+      this.#watches.size >= limits.watchesPerStreamMax ||
+      !this.#door.watchQuota.hasRoomFor(request);
     return isFull ? new ClusterError("REQUESTS_TOO_MANY") : undefined;
   }
 
@@ -151,6 +154,7 @@ export class WatchStream {
     const watch = this.#watches.get(id);
     if (watch === undefined) return false;
     watch.watcher.cancel();
+    this.#door.watchQuota.give(watch.request);
     this.#ready.delete(watch);
     return this.#watches.delete(id);
   }
@@ -209,4 +213,16 @@ export class WatchStream {
     const header = this.#door.header(revision);
     return { ...etcd.watchResponseWire.empty(), ...response, header };
   }
+}
+
+/** No more than the quota counts: a view of the message would keep all of its bytes alive. */
+function keptOf(request: etcd.WatchCreateRequest): etcd.WatchCreateRequest {
+  const { key, rangeEnd, filters } = request;
+  return {
+    ...request,
+    // The empty key means the first one.
+    key: key.length === 0 ? new Uint8Array(1) : new Uint8Array(key),
+    rangeEnd: new Uint8Array(rangeEnd),
+    filters: Object.values(etcd.watchFilter).filter((filter) => filters.includes(filter)),
+  };
 }

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { afterEach, beforeEach, describe, it } from "mocha";
+import { collectGarbage } from "../../../testnet/bench/cpu-micros.ts";
 import { LoneCluster } from "../../../testnet/test/kit/lone-cluster.ts";
 import { ClusterDoor } from "../../src/etcd/cluster-door.ts";
 import { fragmentsOf } from "../../src/etcd/fragments.ts";
@@ -178,6 +179,95 @@ describe("a stream of watches", () => {
     client.create({ from: "b", rangeEnd: bytesFromText("a") });
     const reason = "mvcc: watcher range is empty";
     assert.deepEqual(await client.heard(), [`-1@1: created, canceled, ${reason}`]);
+  });
+});
+
+function bytesHeld(): number {
+  // Buffers that one collection finds are counted until the next.
+  collectGarbage({ type: "major" });
+  collectGarbage({ type: "major" });
+  const { heapUsed, arrayBuffers } = process.memoryUsage();
+  return heapUsed + arrayBuffers;
+}
+
+describe("the watches of a node", () => {
+  const tooMany = "-1@1: created, canceled, etcdserver: too many requests";
+  const megabyte = 2 ** 20;
+  const served = new Map<Client, Promise<void>>();
+  let backend: LoneCluster;
+  let door: ClusterDoor;
+
+  /** On a stream of its own, with so many watches that were all accepted. */
+  async function aClient(
+    watches: number,
+    request: Partial<etcd.WatchCreateRequest> = {},
+  ): Promise<Client> {
+    const client = new Client();
+    served.set(client, new WatchStream(door, client).run());
+    for (let count = 0; count < watches; count++) client.create({ from: `a${count}`, ...request });
+    assert.equal((await client.heard()).filter((line) => line.endsWith("created")).length, watches);
+    return client;
+  }
+
+  beforeEach(() => {
+    backend = new LoneCluster();
+    door = new ClusterDoor({ backend, nowSecond: () => 0 });
+  });
+
+  afterEach(async () => {
+    for (const client of served.keys()) client.leave();
+    await Promise.all(served.values());
+    served.clear();
+    backend.stop();
+  });
+
+  it("are 100,000 over all streams, until one is cancelled or a stream ends", async () => {
+    const first = await aClient(10_000);
+    for (let stream = 1; stream < 10; stream++) await aClient(10_000);
+    const late = await aClient(0);
+    late.create({});
+    assert.deepEqual(await late.heard(), [tooMany]);
+    first.say({ cancelRequest: { watchId: 0n } });
+    await first.heard();
+    late.create({});
+    late.create({});
+    assert.deepEqual(await late.heard(), ["0@1: created", tooMany]);
+    first.leave();
+    await served.get(first);
+    await aClient(9_999);
+  });
+
+  it("have 16 MiB of keys together", async () => {
+    const first = await aClient(16, { key: new Uint8Array(megabyte) });
+    const late = await aClient(0);
+    late.create({});
+    assert.deepEqual(await late.heard(), [tooMany]);
+    first.leave();
+    await served.get(first);
+    await aClient(1);
+  });
+
+  it("do not grow by what a stream had sent before it failed", async () => {
+    const client = new Client();
+    client.send = () => Promise.reject(new Error("cut off"));
+    const key = new Uint8Array(megabyte);
+    for (let count = 0; count < 16; count++) client.create({ key });
+    await assert.rejects(new WatchStream(door, client).run(), /cut off/);
+    await client.heard();
+    await aClient(16, { key });
+  });
+
+  it("take under 25 MiB where 10,000 of them have a gigabyte of events unread", async () => {
+    const before = bytesHeld();
+    const client = await aClient(10_000, { rangeEnd: bytesFromText("c") });
+    client.isStalled = true;
+    const pair = { key: bytesFromText("b"), value: new Uint8Array(10_000) };
+    for (let count = 0; count < 10; count++) {
+      await backend.propose({ put: { ...etcd.putRequestWire.empty(), ...pair } });
+    }
+    assert.equal((await client.heard()).length, 1);
+    const grown = bytesHeld() - before;
+    assert.ok(grown < 25 * megabyte, `${grown} bytes`);
   });
 });
 
