@@ -38,9 +38,13 @@ describe("ids of a cluster", () => {
         }
         const { leader } = cluster.member("m0").status();
         const led = cluster.names.find((name) => cluster.member(name).header().memberId === leader);
-        cluster.world.crash(led ?? "m0", "power");
-        await cluster.start(led ?? "m0");
+        assert.ok(led !== undefined, "the one that gave the ids is cut");
+        // While others run, what was reserved need not come back from a disk.
+        const cut = round % 2 === 0 ? [led] : cluster.names;
+        for (const name of cut) cluster.world.crash(name, "power");
+        await Promise.all(cut.map((name) => cluster.start(name)));
       }
+      assert.ok((await allocate(cluster, "m0")) >= end, "also after the last cut");
     });
     assert.ok(given > 10 ** 7);
     assert.deepEqual(cluster.failures, []);
