@@ -1,12 +1,14 @@
 /** One cluster of three machines, as `npm start -- --nodes 3` runs it, through npm's etcd3. */
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
+import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { Etcd3 } from "etcd3";
+import { Etcd3, type IOptions } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { itServesKeys, itServesUsers } from "./etcd3-cases.ts";
 
 const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const waitMsMax = 90_000;
@@ -64,6 +66,7 @@ describe("a cluster of three machines", function () {
   let network: LocalNetwork;
   let home = "";
   let clients: readonly Etcd3[] = [];
+  const further: Etcd3[] = [];
 
   before(async () => {
     home = aHome();
@@ -77,7 +80,7 @@ describe("a cluster of three machines", function () {
   });
 
   after(async () => {
-    for (const client of clients) client.close();
+    for (const client of [...clients, ...further]) client.close();
     await network.stop();
     removeHome(home);
   });
@@ -88,6 +91,32 @@ describe("a cluster of three machines", function () {
   };
 
   const clientOf = (index: number): Etcd3 => clients[index] ?? assert.fail(`no node ${index}`);
+
+  /** Each at the next machine, so that the leader and its followers are asked. */
+  function connect(options: Partial<IOptions> = {}): Etcd3 {
+    const address = network.ready.clusters[0]?.nodes[further.length % 3]?.etcd ?? "";
+    const made = new Etcd3({ hosts: `http://${address}`, ...options });
+    further.push(made);
+    return made;
+  }
+
+  itServesKeys(connect);
+  itServesUsers(connect);
+
+  it("answers later through a machine whose links lag, until they are healed", async () => {
+    const lagMs = 200;
+    // A write goes to another machine and back, whoever leads.
+    const isLate = async (): Promise<boolean> => {
+      const begunMs = performance.now();
+      await clientOf(2).put("late").value("yes");
+      return performance.now() - begunMs >= 1.9 * lagMs;
+    };
+    testnet("lag", "c0n2", `${lagMs}ms`);
+    await until(isLate, "the lag does not begin");
+    for (let write = 0; write < 2; write++) assert.ok(await isLate());
+    testnet("heal");
+    await until(async () => !(await isLate()), "the lag does not end");
+  });
 
   it("loses no write while its machines are restarted one after the other", async () => {
     const writer = new Writer(clients);
@@ -137,7 +166,39 @@ describe("a cluster of three machines", function () {
       ["c0n0", "c0n1", "c0n2", "c0n3"].map((name) => [name, false]),
     );
   });
+
+  it("lets an operator remove a machine, add it as a learner, and promote it", async () => {
+    const address = network.ready.clusters[0]?.nodes[0]?.etcd ?? "";
+    const member = (...args: readonly string[]): SpawnSyncReturns<string> =>
+      network.pyralogd(0, "cluster", "member", ...args, "--endpoint", address);
+    const learners = async (): Promise<readonly boolean[]> => {
+      await answers(clientOf(0));
+      const { members } = await clientOf(0).cluster.memberList({});
+      return members.map(({ isLearner }) => isLearner).toSorted((one, other) => +one - +other);
+    };
+    const [, peer = "", nodeId = ""] =
+      /c0n3 .* tcp:\/\/((\w+)@\S+)/.exec(member("list").stdout) ?? [];
+    testnet("kill", "c0n3");
+    await answers(clientOf(0));
+    assert.equal(member("remove", "c0n3").stdout, "c0n3 is no member any more\n");
+    assert.deepEqual(await learners(), [false, false, false]);
+    rmSync(join(home, "c0n3/data/cluster"), { recursive: true });
+    assert.match(member("add", peer).stdout, /may join.*\n\[cluster\]\njoin = true\nmembers = /);
+    assert.deepEqual(await learners(), [false, false, false, true]);
+    testnet("restart", "c0n3");
+    const promoted = `${nodeId} votes from now on\n`;
+    await until(() => member("promote", nodeId).stdout === promoted, "it does not catch up");
+    assert.deepEqual(await learners(), [false, false, false, false]);
+  });
 });
+
+async function until(isSo: () => boolean | Promise<boolean>, failure: string): Promise<void> {
+  const end = performance.now() + waitMsMax;
+  while (!(await isSo())) {
+    assert.ok(performance.now() < end, failure);
+    await sleep(200);
+  }
+}
 
 /** Resolves when the machine answers for the whole cluster again. */
 async function answers(client: Etcd3): Promise<void> {
