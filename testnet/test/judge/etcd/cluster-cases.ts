@@ -5,8 +5,8 @@ const watches: readonly Case[] = [
   {
     claim: "watch shows what happens to a key",
     steps: [
-      "put w/a 1",
-      { during: "watch w/a --rev=2", steps: ["put w/a 2", "del w/a"], lines: 8 },
+      "put w/key 1",
+      { during: "watch w/key --rev=2", steps: ["put w/key 2", "del w/key"], lines: 8 },
     ],
   },
   {
@@ -155,6 +155,16 @@ const operations: readonly Case[] = [
 ];
 
 export const clusterCases: readonly Case[] = [...watches, ...leases, ...turns, ...operations];
+
+/** Those whose answers tell neither how many members there are nor which of them leads. */
+export const anyMemberCases: readonly Case[] = [
+  ...watches,
+  ...leases,
+  ...turns,
+  ...operations.filter(({ claim }) =>
+    /^(?:alarm|defrag|snapshot|make-mirror|endpoint hashkv|member \w+ refuses)/.test(claim),
+  ),
+];
 
 /** In this order, on a cluster of their own: each builds on those before. */
 export const authCases: readonly Case[] = [

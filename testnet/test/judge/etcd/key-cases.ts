@@ -179,3 +179,12 @@ export const keyCases: readonly Case[] = [
   ...deletions,
   ...transactions,
 ];
+
+/** The same in half as many commands, in this order: what the reads look at is written once. */
+export const quickKeyCases: readonly Case[] = [
+  { claim: "put writes what the reads look at", steps: some },
+  ...gets.map((command) => ({ claim: command, steps: [command] })),
+  ...puts,
+  ...deletions,
+  ...transactions,
+];

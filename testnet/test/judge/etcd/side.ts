@@ -4,7 +4,12 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { createServer, type Server } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
+import {
+  aHome,
+  removeHome,
+  startLocalNetwork,
+  type LocalNetwork,
+} from "../../e2e/a-local-network.ts";
 
 /** As the one node of a local network is called. */
 const nodeName = "c0n0";
@@ -14,6 +19,10 @@ export interface Side {
   /** `host:port` */
   readonly endpoint: string;
   stop(): Promise<void>;
+}
+
+export interface OurSide extends Side {
+  readonly network: LocalNetwork;
 }
 
 /** @param more its own options; with a certificate among them clients use https */
@@ -69,7 +78,7 @@ export async function startOriginal(
 }
 
 /** A node of a local network, as `npm start` runs it. */
-export async function startOurs(): Promise<Side> {
+export async function startOurs(): Promise<OurSide> {
   const home = aHome();
   const network = await startLocalNetwork({ home, clusters: 1 });
   const endpoint = network.ready.clusters[0]?.nodes[0]?.etcd ?? "";
@@ -77,7 +86,7 @@ export async function startOurs(): Promise<Side> {
     await network.stop();
     removeHome(home);
   };
-  return { name: "ours", endpoint, stop };
+  return { name: "ours", endpoint, network, stop };
 }
 
 /** Held all at once, so that they differ. */
