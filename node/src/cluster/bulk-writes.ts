@@ -8,13 +8,13 @@ import {
   bigEndian,
   concatBytes,
   fromBigEndian,
-  latin1FromBytes,
   ok,
   refused,
   type Result,
 } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
+import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
+import { nameFromSpan } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
 import type { MachineStore } from "./machine-store.ts";
 import type { Answer } from "./outcome.ts";
@@ -27,16 +27,15 @@ const forgottenName = "bulk-forgotten";
 const numberBytes = 8;
 
 /** What a batch must fulfil whatever the state. */
-export function checkBulkBatch({ puts, sequence }: etcd.BulkBatch): ClusterError | undefined {
+export function checkBulkBatch(given: etcd.BulkBatch): ClusterError | undefined {
+  const batch = etcd.PackedBatch.from(given);
+  const { count, sequence } = batch;
   if (sequence === 0n) return new ClusterError("BULK_BATCH_MISSING");
-  if (puts.length > bulkLimits.putsMax) return new ClusterError("OPERATIONS_TOO_MANY");
-  if (puts.length === 0) return new ClusterError("KEY_EMPTY");
+  if (count > bulkLimits.putsMax) return new ClusterError("OPERATIONS_TOO_MANY");
   const keys = new Set<string>();
-  for (const { key } of puts) {
-    if (key.length === 0) return new ClusterError("KEY_EMPTY");
-    keys.add(latin1FromBytes(key));
-  }
-  return keys.size < puts.length ? new ClusterError("KEY_DUPLICATE") : undefined;
+  for (let put = 0; put < count; put++) keys.add(nameFromSpan(batch.key(put)));
+  if (count === 0 || keys.has("")) return new ClusterError("KEY_EMPTY");
+  return keys.size < count ? new ClusterError("KEY_DUPLICATE") : undefined;
 }
 
 interface Mark {
@@ -55,7 +54,9 @@ export class BulkWrites {
     this.#keyspace = parts.keyspace;
   }
 
-  apply({ client, sequence, puts }: etcd.BulkBatch): Result<Answer, ClusterError> {
+  apply(given: etcd.BulkBatch): Result<Answer, ClusterError> {
+    const batch = etcd.PackedBatch.from(given);
+    const { client, sequence } = batch;
     const markName = nameOf(client);
     const mark = this.#markOf(markName);
     if (mark === undefined && client <= this.#forgotten) {
@@ -68,19 +69,26 @@ export class BulkWrites {
       return refused(new ClusterError("BULK_BATCH_MISSING"));
     }
     const { versions, leases } = this.#keyspace;
-    const isLeaseMissing = puts.some(
-      ({ lease }) => lease !== 0n && leases.get(lease) === undefined,
-    );
-    if (isLeaseMissing) return refused(new ClusterError("LEASE_NOT_FOUND"));
-    for (const { key, value, lease } of puts) {
-      const name = latin1FromBytes(key);
-      versions.put({ name, key, value, lease });
-      leases.attach(name, lease);
+    for (const lease of batch.leases.values()) {
+      if (leases.get(lease) === undefined) return refused(new ClusterError("LEASE_NOT_FOUND"));
     }
+    this.#write(batch);
     const revision = versions.revision + 1;
     if (mark === undefined) this.#admit();
     this.#store.set(markName, encodeMark({ sequence, revision }));
     return ok({ kind: "bulkBatch", writtenAt: revision });
+  }
+
+  #write(batch: etcd.PackedBatch): void {
+    const { versions, leases } = this.#keyspace;
+    const { count, leases: leased } = batch;
+    for (let put = 0; put < count; put++) {
+      const key = batch.key(put);
+      const name = nameFromSpan(key);
+      const lease = leased.size === 0 ? 0n : (leased.get(put) ?? 0n);
+      versions.put(name, { key, value: batch.value(put), lease });
+      leases.attach(name, lease);
+    }
   }
 
   #markOf(name: string): Mark | undefined {

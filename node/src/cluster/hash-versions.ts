@@ -1,12 +1,13 @@
 /**
  * A sum over all versions that can still be read at a revision: members whose sums differ have
- * drifted apart. It depends on no order, so that writes may go on while it is made.
+ * drifted apart. It reads what is stored, and writes may go on meanwhile.
  */
-import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import { latin1FromBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { checksum } from "@pyralog/chain/merkle";
 import { ClusterError } from "./errors.ts";
-import type { KeyHistory } from "./key-history.ts";
-import { endless } from "./key-range.ts";
 import { checkRevision } from "./read-range.ts";
+import { headerBytes, recordsIn } from "./version-records.ts";
 import type { Versions } from "./versions.ts";
 
 export interface KvHash {
@@ -16,7 +17,7 @@ export interface KvHash {
   readonly hashRevision: number;
 }
 
-const keysPerStep = 1000;
+const bytesPerStep = 64 * 1024;
 
 /** Revision zero stands for the present one. A compaction meanwhile makes it begin again. */
 export function* hashVersions(
@@ -30,33 +31,37 @@ export function* hashVersions(
     const { compactRevision } = versions;
     if (hashRevision < compactRevision) return refused(new ClusterError("REVISION_COMPACTED"));
     let hash = 0;
-    let next: string | undefined = "";
-    while (next !== undefined && compactRevision === versions.compactRevision) {
-      const step: Step = versions.some({ from: next, to: endless }, keysPerStep);
-      for (const history of step.histories) {
-        hash = (hash + sumOf(history, { compactRevision, hashRevision })) >>> 0;
-      }
-      next = step.next;
+    let bytes = 0;
+    for (const block of versions.blocksUntil(hashRevision)) {
+      hash = (hash + sumOf(versions, { block, hashRevision })) >>> 0;
+      bytes += block.length;
+      if (bytes < bytesPerStep) continue;
+      bytes = 0;
       yield;
+      if (compactRevision !== versions.compactRevision) break;
     }
-    if (next === undefined) return ok({ hash, compactRevision, hashRevision });
+    if (compactRevision === versions.compactRevision) {
+      return ok({ hash, compactRevision, hashRevision });
+    }
   }
-}
-
-interface Step {
-  readonly histories: readonly KeyHistory[];
-  readonly next: string | undefined;
 }
 
 /** Whether replaced versions have been removed yet makes no difference. */
 function sumOf(
-  history: KeyHistory,
-  { compactRevision, hashRevision }: Omit<KvHash, "hash">,
+  versions: Versions,
+  { block, hashRevision }: { readonly block: Uint8Array; readonly hashRevision: number },
 ): number {
-  const end = history.indexAt(hashRevision) + 1;
+  const { compactRevision } = versions;
   let sum = 0;
-  for (const version of history.versions.slice(history.replacedUntil(compactRevision), end)) {
-    sum = (sum + version.sum) | 0;
+  for (const { main, sub, record } of recordsIn(block)) {
+    if (main > hashRevision) break;
+    const encoded = record.subarray(headerBytes);
+    if (main < compactRevision) {
+      const name = latin1FromBytes(etcd.keyValueWire.decode(encoded).key);
+      const kept = versions.history(name)?.at(compactRevision);
+      if (kept?.main !== main || kept.sub !== sub) continue;
+    }
+    sum += checksum(encoded);
   }
   return sum;
 }

@@ -1,39 +1,34 @@
 /** What became of one key: its versions, in order, as far as they are kept. */
+import { noRow, type VersionRow, type VersionRows } from "./version-rows.ts";
 
-/** One write of one key. */
-export interface Version {
-  readonly history: KeyHistory;
-  /** The revision, and the place within it. */
-  readonly main: number;
-  readonly sub: number;
-  readonly isDeletion: boolean;
-  /** Of its entry in the table. */
-  readonly bytes: number;
-  readonly sum: number;
-  /** Where what it wrote lies, as long as it is kept. */
-  block: VersionBlock | undefined;
+/** Made for whoever asks, and good until the next cleaning. */
+export interface Version extends VersionRow<KeyHistory> {
+  readonly row: number;
 }
 
-/** Versions that were written one after another, and lie together. */
-export interface VersionBlock {
-  /** Of the engine's entry. */
-  readonly key: Uint8Array;
-  /** With those that were removed since it was last written. */
-  versions: Version[];
-  /** Until the engine has them. */
-  bytes: Uint8Array | undefined;
-}
+/** A shorter list is made anew each time: most keys have few versions. */
+const listedMin = 8;
 
 export class KeyHistory {
   readonly key: string;
-  readonly versions: Version[] = [];
+  readonly number: number;
+  readonly #all: VersionRows<KeyHistory>;
+  /** Each row names the one before it. */
+  #newest = noRow;
+  /** The rows as a list, as far as they were there when somebody last asked about the past. */
+  #listed: number[] | undefined;
   /** Of the newest version: when the key was created, and how often it was written since. */
   created = 0;
   /** Zero while the key does not exist. */
   count = 0;
 
-  constructor(key: string) {
+  constructor(
+    key: string,
+    { all, number }: { readonly all: VersionRows<KeyHistory>; readonly number: number },
+  ) {
+    this.number = number;
     this.key = key;
+    this.#all = all;
   }
 
   /** Whether the key exists. */
@@ -42,37 +37,68 @@ export class KeyHistory {
   }
 
   get newest(): Version | undefined {
-    return this.versions.at(-1);
+    return this.#version(this.#newest);
+  }
+
+  /** Answers with its row. */
+  add(version: VersionRow<KeyHistory>): number {
+    return (this.#newest = this.#all.add(version, this.#newest));
   }
 
   /** The version that is valid at the revision; a deletion is none. */
   at(revision: number): Version | undefined {
-    const version = this.versions[this.indexAt(revision)];
+    let version = this.newest;
+    // Most questions are about the present.
+    if (version !== undefined && version.main > revision) {
+      const rows = this.#rows();
+      version = this.#version(rows[this.#all.countUntil(rows, revision) - 1]);
+    }
     return version?.isDeletion === true ? undefined : version;
   }
 
-  /** Where the last version up to the revision stands; −1 where there is none. */
-  indexAt(revision: number): number {
-    // Most questions are about the present.
-    if ((this.newest?.main ?? 0) <= revision) return this.versions.length - 1;
-    let [low, high] = [0, this.versions.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.versions[middle]?.main ?? 0) <= revision) low = middle + 1;
-      else high = middle;
+  /** @yields its versions from the revision on */
+  *since(revision: number): Generator<Version, undefined> {
+    const rows = this.#rows();
+    for (let at = this.#all.countUntil(rows, revision - 1); at < rows.length; at++) {
+      yield this.#all.get(rows[at] ?? noRow);
     }
-    return low - 1;
+  }
+
+  /** Gives up the versions that no revision from this one on needs, and answers with their rows. */
+  takeReplaced(revision: number): readonly number[] {
+    const rows = this.#rows();
+    const replaced = rows.splice(0, this.#replacedUntil(revision));
+    const [oldest] = rows;
+    if (oldest === undefined) this.#newest = noRow;
+    else this.#all.setPrevious(oldest, noRow);
+    if (rows.length < listedMin) this.#listed = undefined;
+    return replaced;
   }
 
   /**
-   * How many versions no revision from this one on needs: all that a later one replaced by then.
-   * What the revision itself wrote is kept, deletions too, for those who watch from here.
+   * How many a later one had replaced by then. What the revision itself wrote is kept, deletions
+   * too, for those who watch from here.
    */
-  replacedUntil(revision: number): number {
-    let at = this.indexAt(revision);
-    const version = this.versions[at];
-    if (version?.isDeletion === true && version.main < revision) return at + 1;
-    while (at > 0 && this.versions[at - 1]?.main === revision) at--;
-    return Math.max(0, at);
+  #replacedUntil(revision: number): number {
+    const rows = this.#rows();
+    const count = this.#all.countUntil(rows, revision);
+    const last = this.#version(rows[count - 1]);
+    if (last === undefined) return 0;
+    if (last.main === revision) return this.#all.countUntil(rows, revision - 1);
+    return last.isDeletion ? count : count - 1;
+  }
+
+  #rows(): number[] {
+    const rows = this.#listed ?? [];
+    const known = rows.at(-1) ?? noRow;
+    const later: number[] = [];
+    for (let row = this.#newest; row !== known; row = this.#all.previousOf(row)) later.push(row);
+    for (let row = later.pop(); row !== undefined; row = later.pop()) rows.push(row);
+    if (rows.length >= listedMin) this.#listed = rows;
+    return rows;
+  }
+
+  #version(row = noRow): Version | undefined {
+    return row === noRow ? undefined : this.#all.get(row);
   }
 }

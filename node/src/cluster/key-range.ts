@@ -3,6 +3,7 @@
  * faster and weigh less than arrays.
  */
 import { latin1FromBytes } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
 
 /** From a key on, up to another, which is not in it. */
 export interface KeyRange {
@@ -19,6 +20,16 @@ export function keyRange(key: Uint8Array, rangeEnd: Uint8Array): KeyRange {
   if (rangeEnd.length === 0) return { from, to: `${from}\0` };
   const isEndless = rangeEnd.length === 1 && rangeEnd[0] === 0;
   return { from, to: isEndless ? endless : latin1FromBytes(rangeEnd) };
+}
+
+/** A list for each length of short keys: V8 spreads a list much faster than a view of bytes. */
+const codesByLength = Array.from({ length: 129 }, (_, length) => Array.from({ length }, () => 0));
+
+export function nameFromSpan({ bytes, start, end }: etcd.Span): string {
+  const codes = codesByLength[end - start];
+  if (codes === undefined) return latin1FromBytes(bytes.subarray(start, end));
+  for (let at = start; at < end; at++) codes[at - start] = bytes[at] ?? 0;
+  return String.fromCharCode.apply(undefined, codes);
 }
 
 export function isInside({ from, to }: KeyRange, key: string): boolean {

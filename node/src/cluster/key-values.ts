@@ -5,6 +5,7 @@ import { ClusterError } from "./errors.ts";
 import { isSingle, keyRange, type KeyRange } from "./key-range.ts";
 import type { KeyHistory } from "./key-history.ts";
 import type { Lessor } from "./lessor.ts";
+import { spanOf } from "./version-records.ts";
 import type { Versions } from "./versions.ts";
 
 export interface Keyspace {
@@ -47,7 +48,7 @@ export function put({ versions, leases }: Keyspace, request: etcd.PutRequest): e
   const before = isAsked ? present(versions, versions.history(name)) : undefined;
   const value = ignoreValue ? (before?.value ?? emptyBytes) : request.value;
   const lease = ignoreLease ? leases.leaseOf(name) : request.lease;
-  versions.put({ name, key, value, lease });
+  versions.put(name, { key: spanOf(key), value: spanOf(value), lease });
   leases.attach(name, lease);
   return { header: undefined, prevKv: prevKv ? before : undefined };
 }

@@ -102,6 +102,7 @@ export class Lessor {
 
   /** A key hangs on one lease at most; zero detaches it. */
   attach(key: string, id: bigint): void {
+    if (id === 0n && this.#leaseOfKey.size === 0) return;
     const before = this.#leaseOfKey.get(key) ?? 0n;
     if (before === id) return;
     const others = this.#keys.get(before);

@@ -139,9 +139,9 @@ export class KeyValueMachine {
   /** A request out of another log, which the next entry gives its place in the order. */
   applyBefore(request: etcd.InternalRaftRequest): Result<Outcome, ClusterError> {
     const answer = this.#answer(request);
-    const changes = this.#versions.endRevision();
+    const hasChanged = this.#versions.endRevision();
     this.clean(keysCleanedPerEntry);
-    if (changes.length > 0) this.#watches.notify(changes);
+    if (hasChanged) this.#watches.notify();
     if (answer.kind === "refused") return answer;
     return ok({ ...answer.value, revision: this.revision });
   }

@@ -3,6 +3,7 @@
  * compacted revision before it meets a version.
  */
 import { bytesFromText, concatBytes, textFromBytes } from "@pyralog/chain/base";
+import type { Place } from "./version-records.ts";
 
 const letterBytes = 1;
 const letters = { state: "a", note: "n", outside: "o", version: "v" } as const;
@@ -24,13 +25,7 @@ export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
 }
 
 /** Revision and place, big-endian: in byte order they stand in the order of the writes. */
-export function versionKey({
-  main,
-  sub,
-}: {
-  readonly main: number;
-  readonly sub: number;
-}): Uint8Array {
+export function versionKey({ main, sub }: Place): Uint8Array {
   const key = new Uint8Array(versionKeyBytes);
   key[0] = versionLetter;
   const high = Math.floor(main / 0x1_0000_0000);
@@ -42,6 +37,11 @@ export function versionKey({
     key[9 + byte] = sub >>> shift;
   }
   return key;
+}
+
+export function placeFromVersionKey(key: Uint8Array): Place {
+  const view = new DataView(key.buffer, key.byteOffset + letterBytes);
+  return { main: Number(view.getBigUint64(0)), sub: view.getUint32(8) };
 }
 
 export function noteKey(name: string): Uint8Array {

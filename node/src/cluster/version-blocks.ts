@@ -4,162 +4,167 @@
  * that is one piece costs nothing to keep: an entry and an array for each version would be most of
  * what a write costs.
  */
-import { assert, concatBytes, defined } from "@pyralog/chain/base";
+import { concatBytes, defined } from "@pyralog/chain/base";
 import type { TableWrite } from "#ports";
-import type { Version, VersionBlock } from "./key-history.ts";
-import { versionKey } from "./table-keys.ts";
+import { Numbered } from "./numbered.ts";
+import { placeFromVersionKey, versionKey } from "./table-keys.ts";
+import {
+  headerBytes,
+  recordAt,
+  recordBytesMax,
+  recordsIn,
+  RecordSlab,
+  type Place,
+  type Written,
+} from "./version-records.ts";
 
 /** The engine's last checkpoint. */
 export interface CommittedValues {
   getSync(key: Uint8Array): Uint8Array | undefined;
 }
 
-interface Place {
-  /** The revision, and the place within it. */
-  readonly main: number;
-  readonly sub: number;
+/** Versions that were written one after another. The first one's place names the engine's entry. */
+interface VersionBlock extends Place {
+  readonly number: number;
+  /** With those that were removed since it was last written. */
+  count: number;
+  /** Until the engine has them. */
+  bytes: Uint8Array | undefined;
 }
 
-interface OpenBlock {
-  readonly block: VersionBlock;
-  readonly bytes: Uint8Array;
-  used: number;
-}
+type Placed = Place & { readonly block: number };
 
-/** What is larger has a block for itself. */
+/** A read takes a whole block from the engine. What is larger has a block for itself. */
 const blockBytes = 4096;
+/** For the versions of one revision, which are often read together as well. */
+const revisionBlockBytes = 16 * 1024;
+const slabBytes = 256 * 1024;
 /**
  * What a block counts for that lost versions. All of them are read and written in one turn, so they
  * must not be too many; but the longer they wait, the fewer are written twice.
  */
 const shrunkBytes = 1024;
-/** The revision in eight bytes, the place within it, and the length of what follows. */
-const headerBytes = 16;
-const high = 0x1_0000_0000;
 
 export class VersionBlocks {
   readonly #committed: CommittedValues;
-  /** Those that the next checkpoint writes: new ones, and those that lost versions. */
-  #changed = new Set<VersionBlock>();
-  /** The one that takes the next version, and how much of it is full. */
-  #open: OpenBlock | undefined;
+  readonly #all = new Numbered<VersionBlock>();
+  /** Those that the next checkpoint writes, new or not, with the versions that each has lost. */
+  #changed = new Map<VersionBlock, Place[]>();
+  #slab = new RecordSlab(0);
+  /** The one that takes the next version, and where in the slab it begins. */
+  #open: VersionBlock | undefined;
+  #openAt = 0;
+  /** The last one that came from the engine: ranges and watches read neighbours in turn. */
+  #fetched: { readonly block: VersionBlock; readonly bytes: Uint8Array } | undefined;
 
   constructor(committed: CommittedValues) {
     this.#committed = committed;
   }
 
-  /** Takes a copy of what the version wrote; they come in their order. */
-  add(version: Version, encoded: Uint8Array): void {
-    const length = headerBytes + encoded.length;
-    let open = this.#open;
-    if (open === undefined || open.used + length > open.bytes.length) {
-      open = this.#begin(version, length);
-    }
-    writeHeader(open, version, encoded.length);
-    open.bytes.set(encoded, open.used + headerBytes);
-    open.used += length;
-    version.block = open.block;
-    open.block.versions.push(version);
+  /** Takes a copy of what a version wrote; they come in their order. */
+  add(written: Written): { readonly block: number; readonly length: number } {
+    const block = this.#blockFor(written);
+    const slab = this.#slab;
+    const start = slab.used + headerBytes;
+    slab.write(written);
+    block.count++;
+    return { block: block.number, length: slab.used - start };
   }
 
-  /** What the version wrote, as a view. */
-  read(version: Version): Uint8Array {
-    const block = defined(version.block, "only versions that are kept are read");
-    return recordAt(this.#bytesOf(block), version).subarray(headerBytes);
+  /** One that the engine has. Answers with its number. */
+  load(key: Uint8Array, count: number): number {
+    return this.#create(placeFromVersionKey(key), count).number;
+  }
+
+  /**
+   * Blocks may come and go between two steps. Removed versions stay in them until a checkpoint.
+   * @yields the bytes of each block that begins by this revision
+   */
+  *until(revision: number): Generator<Uint8Array, undefined> {
+    for (const block of this.#all.all()) if (block.main <= revision) yield this.#bytesOf(block);
+  }
+
+  /** The version's KeyValue, as a view of much more. */
+  read(version: Placed): Uint8Array {
+    return recordAt(this.#bytesOf(this.#all.get(version.block)), version).subarray(headerBytes);
   }
 
   /** The next checkpoint writes the block without it. Answers with what that adds to it. */
-  remove(version: Version): number {
-    const { block } = version;
-    version.block = undefined;
-    if (block === undefined || this.#changed.has(block)) return 0;
-    this.#changed.add(block);
-    return shrunkBytes;
+  remove({ block: number, main, sub }: Placed): number {
+    const block = this.#all.get(number);
+    const lost = this.#changed.get(block);
+    if (lost === undefined) this.#changed.set(block, [{ main, sub }]);
+    else lost.push({ main, sub });
+    return lost === undefined ? shrunkBytes : 0;
   }
 
   /** The changed blocks, and what to call when they are in the engine. */
   takeWrites(): { readonly writes: readonly TableWrite[]; readonly saved: () => void } {
     this.#close();
-    const blocks = [...this.#changed];
-    this.#changed = new Set();
-    const writes = blocks.map((block) => this.#write(block));
+    const changed = this.#changed;
+    this.#changed = new Map();
+    const writes = Array.from(changed, ([block, lost]) => this.#write(block, lost));
     const saved = (): void => {
-      for (const block of blocks) block.bytes = undefined;
+      for (const block of changed.keys()) block.bytes = undefined;
+      this.#fetched = undefined;
     };
     return { writes, saved };
   }
 
-  #begin(first: Place, length: number): OpenBlock {
+  #blockFor(written: Written): VersionBlock {
+    const length = recordBytesMax(written);
+    const end = this.#slab.used + length;
+    const hasRoom = end <= this.#slab.bytes.length;
+    const bytesMax = written.sub === 0 ? blockBytes : revisionBlockBytes;
+    if (this.#open !== undefined && hasRoom && end - this.#openAt <= bytesMax) return this.#open;
     this.#close();
-    const bytes = new Uint8Array(Math.max(blockBytes, length));
-    const block: VersionBlock = { key: versionKey(first), versions: [], bytes };
-    this.#changed.add(block);
-    return (this.#open = { block, bytes, used: 0 });
+    if (!hasRoom) this.#slab = new RecordSlab(Math.max(slabBytes, length));
+    this.#open = this.#create(written, 0);
+    this.#openAt = this.#slab.used;
+    this.#changed.set(this.#open, []);
+    return this.#open;
+  }
+
+  #create({ main, sub }: Place, count: number): VersionBlock {
+    return this.#all.add((number) => ({ number, main, sub, count, bytes: undefined }));
   }
 
   #close(): void {
-    if (this.#open === undefined) return;
-    const { block, bytes, used } = this.#open;
-    block.bytes = bytes.subarray(0, used);
+    if (this.#open !== undefined) this.#open.bytes = this.#bytesOf(this.#open);
     this.#open = undefined;
   }
 
-  #write(block: VersionBlock): TableWrite {
-    const { key } = block;
-    const kept = block.versions.filter((version) => version.block === block);
-    if (kept.length === 0) return { key };
-    if (kept.length < block.versions.length) {
-      const whole = this.#bytesOf(block);
-      block.bytes = concatBytes(kept.map((version) => recordAt(whole, version)));
-      block.versions = kept;
+  #write(block: VersionBlock, lost: readonly Place[]): TableWrite {
+    const key = versionKey(block);
+    block.count -= lost.length;
+    if (block.count === 0) {
+      this.#all.remove(block);
+      return { key };
     }
+    if (lost.length > 0) block.bytes = without(this.#bytesOf(block), lost);
     return { key, value: this.#bytesOf(block) };
   }
 
-  #bytesOf({ bytes, key }: VersionBlock): Uint8Array {
-    return bytes ?? defined(this.#committed.getSync(key), "the engine has what the index names");
+  #bytesOf(block: VersionBlock): Uint8Array {
+    if (block === this.#open) return this.#slab.bytes.subarray(this.#openAt, this.#slab.used);
+    if (block.bytes !== undefined) return block.bytes;
+    if (this.#fetched?.block !== block) {
+      const bytes = this.#committed.getSync(versionKey(block));
+      this.#fetched = { block, bytes: defined(bytes, "the engine has what the index names") };
+    }
+    return this.#fetched.bytes;
   }
 }
 
-// oxlint-disable-next-line eslint/max-params -- an object for each write would cost as much as this
-function writeHeader({ bytes, used }: OpenBlock, { main, sub }: Place, length: number): void {
-  const mainHigh = Math.floor(main / high);
-  for (let byte = 0; byte < 4; byte++) {
-    const shift = 24 - 8 * byte;
-    bytes[used + byte] = mainHigh >>> shift;
-    bytes[used + 4 + byte] = main >>> shift;
-    bytes[used + 8 + byte] = sub >>> shift;
-    bytes[used + 12 + byte] = length >>> shift;
+function without(block: Uint8Array, lost: readonly Place[]): Uint8Array {
+  const lastFirst = lost.toSorted((one, other) =>
+    one.main === other.main ? other.sub - one.sub : other.main - one.main,
+  );
+  const kept: Uint8Array[] = [];
+  for (const { main, sub, record } of recordsIn(block)) {
+    const next = lastFirst.at(-1);
+    if (next?.main === main && next.sub === sub) lastFirst.pop();
+    else kept.push(record);
   }
-}
-
-/** @yields what stands in a block, as views */
-export function* recordsIn(
-  block: Uint8Array,
-): Generator<Place & { readonly encoded: Uint8Array }, undefined> {
-  const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
-  for (let at = 0; at < block.length;) {
-    const begin = at + headerBytes;
-    assert(begin <= block.length, "a block holds whole versions");
-    const end = begin + view.getUint32(at + 12);
-    assert(end <= block.length, "a block holds whole versions");
-    const main = view.getUint32(at) * high + view.getUint32(at + 4);
-    yield { main, sub: view.getUint32(at + 8), encoded: block.subarray(begin, end) };
-    at = end;
-  }
-}
-
-/** With its header. Nothing is made of those before it: a read is after one value. */
-function recordAt(block: Uint8Array, { main, sub }: Place): Uint8Array {
-  const view = new DataView(block.buffer, block.byteOffset, block.byteLength);
-  for (let at = 0; ;) {
-    assert(at + headerBytes <= block.length, "a block has what the index names");
-    const end = at + headerBytes + view.getUint32(at + 12);
-    const isSame =
-      view.getUint32(at + 4) === main >>> 0 &&
-      view.getUint32(at + 8) === sub &&
-      view.getUint32(at) === Math.floor(main / high);
-    if (isSame) return block.subarray(at, end);
-    at = end;
-  }
+  return concatBytes(kept);
 }

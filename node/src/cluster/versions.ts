@@ -2,61 +2,36 @@
  * All kept versions of all keys. The index of keys and revisions lies in memory, what was written
  * lies in the engine by revision. Writes belong to the next revision until `endRevision`.
  */
-import { bytesFromLatin1, latin1FromBytes } from "@pyralog/chain/base";
-import {
-  bytes,
-  etcd,
-  int64,
-  message,
-  safeUint64,
-  Writer,
-  type MessageValue,
-} from "@pyralog/chain/codec";
-import { checksum } from "@pyralog/chain/merkle";
+import { bytesFromLatin1, emptyBytes, latin1FromBytes, passing } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
-import { KeyHistory, type Version, type VersionBlock } from "./key-history.ts";
+import { KeyHistory, type Version } from "./key-history.ts";
 import { endless, type KeyRange } from "./key-range.ts";
 import { SortedEntries } from "./sorted-entries.ts";
 import { versionKeyBytes } from "./table-keys.ts";
-import { recordsIn, VersionBlocks, type CommittedValues } from "./version-blocks.ts";
-
-/** etcd's KeyValue. Its counters stay plain numbers until somebody asks for them. */
-const writtenWire = message("mvccpb.KeyValue", {
-  key: bytes(1),
-  createRevision: safeUint64(2),
-  modRevision: safeUint64(3),
-  version: safeUint64(4),
-  value: bytes(5),
-  lease: int64(6),
-});
-type Written = MessageValue<typeof writtenWire>;
+import { VersionBlocks, type CommittedValues } from "./version-blocks.ts";
+import { headerBytes, recordsIn, spanOf, type Put } from "./version-records.ts";
+import { VersionRows, type VersionRow } from "./version-rows.ts";
 
 /** Of the versions that were read last, so many are kept, unless they are larger. */
 const readCount = 1024;
 const readBytesMax = 4096;
-/** What was needed for one large value is not kept. */
-const writerBytesMax = 64 * 1024;
 
-export interface PutOptions {
-  /** The key as a text, which whoever writes it has made already. */
-  readonly name: string;
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-  readonly lease: bigint;
-}
+const oneMore = (count: number): number => count + 1;
 
 export class Versions {
   readonly #blocks: VersionBlocks;
+  readonly #rows = new VersionRows<KeyHistory>();
   readonly #index = new SortedEntries<KeyHistory>();
   /** The same again: a key is asked for by its name far more often than by its place. */
   readonly #histories = new Map<string, KeyHistory>();
-  /** All versions since the compacted revision, in order: what watches read. */
-  #log: Version[] = [];
-  /** Those of the revision that is being written. */
-  #changes: Version[] = [];
-  /** Read of late: whoever watches the same keys asks for the same versions. */
-  readonly #read = new Map<Version, etcd.KeyValue>();
-  #writer = new Writer();
+  /** The rows of all versions since the compacted revision, in order: what watches read. */
+  #log = new Int32Array(1024);
+  #logged = 0;
+  /** How many versions the revision has that is being written. */
+  #changes = 0;
+  /** Read of late, by row: whoever watches the same keys asks for the same versions. */
+  readonly #read = new Map<number, etcd.KeyValue>();
   #revision = 1;
   #compacted = -1;
   /** Versions up to which revision have been cleaned away. */
@@ -101,7 +76,7 @@ export class Versions {
   }
 
   get hasChanges(): boolean {
-    return this.#changes.length > 0;
+    return this.#changes > 0;
   }
 
   history(key: string): KeyHistory | undefined {
@@ -117,53 +92,44 @@ export class Versions {
     return this.#index.count(range);
   }
 
-  /** The first keys of a range, and where to go on: for work that lets others write meanwhile. */
-  some(
-    range: KeyRange,
-    keysMax: number,
-  ): { readonly histories: readonly KeyHistory[]; readonly next: string | undefined } {
-    const histories: KeyHistory[] = [];
-    for (const history of this.#index.within(range)) {
-      if (histories.length === keysMax) return { histories, next: history.key };
-      histories.push(history);
-    }
-    return { histories, next: undefined };
+  /** As they are stored, with versions that a compaction has not removed from them yet. */
+  blocksUntil(revision: number): Iterable<Uint8Array> {
+    return this.#blocks.until(revision);
   }
 
   /** What the version wrote. */
   read(version: Version): etcd.KeyValue {
-    const known = this.#read.get(version);
+    const known = this.#read.get(version.row);
     if (known !== undefined) return known;
-    const record = etcd.keyValueWire.decode(this.#blocks.read(version));
-    if (version.bytes > readBytesMax) return record;
+    const encoded = this.#blocks.read(version);
+    if (version.bytes > readBytesMax) return etcd.keyValueWire.decode(encoded);
+    const record = etcd.keyValueWire.decode(passing.copy(encoded));
     if (this.#read.size === readCount) this.#read.clear();
-    this.#read.set(version, record);
+    this.#read.set(version.row, record);
     return record;
   }
 
-  put({ name, key, value, lease }: PutOptions): void {
-    const history = this.#historyOf(name);
-    if (history.count === 0) history.created = this.#revision + 1;
-    this.#setCount(history, history.count + 1);
-    const { created: createRevision, count: version } = history;
-    const modRevision = this.#revision + 1;
-    this.#write(history, { key, createRevision, modRevision, version, value, lease });
+  /** `name` is the key as a text, which whoever writes it has made already. */
+  put(name: string, put: Put): void {
+    const history = this.#setCount(name, oneMore);
+    if (history.count === 1) history.created = this.#revision + 1;
+    this.#write(history, put);
   }
 
   /** The key must exist. */
   delete(history: KeyHistory): void {
-    this.#setCount(history, 0);
-    const key = bytesFromLatin1(history.key);
-    const modRevision = this.#revision + 1;
-    this.#write(history, { ...writtenWire.empty(), key, modRevision });
+    this.#setCount(history.key, () => 0);
+    history.created = 0;
+    const key = spanOf(bytesFromLatin1(history.key));
+    this.#write(history, { key, value: spanOf(emptyBytes), lease: 0n });
   }
 
-  /** What the revision changed; nothing, and no new revision, where it changed nothing. */
-  endRevision(): readonly Version[] {
-    const changes = this.#changes;
-    if (changes.length > 0) this.#revision++;
-    this.#changes = [];
-    return changes;
+  /** False, and no new revision, where it changed nothing. */
+  endRevision(): boolean {
+    const { hasChanges } = this;
+    if (hasChanges) this.#revision++;
+    this.#changes = 0;
+    return hasChanges;
   }
 
   /**
@@ -171,9 +137,8 @@ export class Versions {
    * @yields a version
    */
   *since(revision: number): Generator<Version, undefined> {
-    let at = this.#logIndexOf(revision);
-    for (let version = this.#log[at]; version !== undefined; version = this.#log[++at]) {
-      yield version;
+    for (let at = this.#logIndexOf(revision); at < this.#logged; at++) {
+      yield this.#rows.get(this.#log[at] ?? 0);
     }
   }
 
@@ -181,13 +146,18 @@ export class Versions {
   compact(revision: number): void {
     this.#compacted = revision;
     this.#cleaningFrom = "";
-    this.#log = this.#log.slice(this.#logIndexOf(revision));
+    const gone = this.#logIndexOf(revision);
+    this.#log.copyWithin(0, gone, this.#logged);
+    this.#logged -= gone;
   }
 
   /** Removes what the compaction made superfluous, of so many keys; false when all is clean. */
   clean(keysMax: number): boolean {
     if (this.#cleaned === this.#compacted) return false;
-    const { histories, next } = this.some({ from: this.#cleaningFrom, to: endless }, keysMax);
+    const left = this.#index.within({ from: this.#cleaningFrom, to: endless });
+    const histories: KeyHistory[] = [];
+    for (const history of left) if (histories.push(history) > keysMax) break;
+    const next = histories.splice(keysMax)[0]?.key;
     for (const history of histories) this.#cleanKey(history);
     this.#cleaningFrom = next ?? "";
     if (next === undefined) this.#cleaned = this.#compacted;
@@ -196,18 +166,15 @@ export class Versions {
 
   /** One entry of the table; they come in the order of revisions, after `restore`. */
   load(key: Uint8Array, entry: Uint8Array): readonly etcd.KeyValue[] {
-    // A copy: what a scan gives may be a part of much more.
-    const block: VersionBlock = { key: key.slice(), versions: [], bytes: undefined };
-    return [...recordsIn(entry)].map(({ main, sub, encoded }) => {
+    const records = [...recordsIn(entry)];
+    const block = this.#blocks.load(key, records.length);
+    return records.map(({ main, sub, record: whole }) => {
+      const encoded = whole.subarray(headerBytes);
       const record = etcd.keyValueWire.decode(encoded);
-      const history = this.#historyOf(latin1FromBytes(record.key));
+      const history = this.#setCount(latin1FromBytes(record.key), () => Number(record.version));
       history.created = Number(record.createRevision);
-      this.#setCount(history, Number(record.version));
-      const isDeletion = record.version === 0n;
-      const version = versionOf({ history, main, sub, isDeletion }, encoded);
-      version.block = block;
-      block.versions.push(version);
-      this.#add(version);
+      const bytes = encoded.length + versionKeyBytes;
+      this.#add({ history, main, sub, isDeletion: !history.isCounted, bytes, block });
       return record;
     });
   }
@@ -231,74 +198,61 @@ export class Versions {
 
   /** Where in the log the first version stands that is not older than the revision. */
   #logIndexOf(revision: number): number {
-    let [low, high] = [0, this.#log.length];
-    while (low < high) {
-      const middle = (low + high) >> 1;
-      if ((this.#log[middle]?.main ?? 0) < revision) low = middle + 1;
-      else high = middle;
-    }
-    return low;
+    return this.#rows.countUntil(this.#log.subarray(0, this.#logged), revision - 1);
   }
 
-  #historyOf(key: string): KeyHistory {
+  /** A new key enters the index with its count, so that its place is looked for once. */
+  #setCount(key: string, next: (count: number) => number): KeyHistory {
     const known = this.#histories.get(key);
-    if (known !== undefined) return known;
-    const history = new KeyHistory(key);
-    this.#histories.set(key, history);
-    this.#index.insert(history);
+    const history = known ?? this.#createHistory(key);
+    const { isCounted } = history;
+    history.count = next(history.count);
+    if (known === undefined) {
+      this.#histories.set(key, history);
+      this.#index.insert(history);
+    } else if (history.isCounted !== isCounted) this.#index.recount(history);
     return history;
   }
 
-  #setCount(history: KeyHistory, count: number): void {
-    const { isCounted } = history;
-    history.count = count;
-    if (history.isCounted !== isCounted) this.#index.recount(history);
+  #createHistory(key: string): KeyHistory {
+    return this.#rows.histories.add((number) => new KeyHistory(key, { all: this.#rows, number }));
   }
 
-  #write(history: KeyHistory, record: Written): void {
-    if (this.#writer.capacity > writerBytesMax) this.#writer = new Writer();
-    writtenWire.write(this.#writer, record);
-    const encoded = this.#writer.view();
-    const [main, sub] = [this.#revision + 1, this.#changes.length];
-    const isDeletion = record.version === 0;
-    const version = versionOf({ history, main, sub, isDeletion }, encoded);
-    this.#blocks.add(version, encoded);
-    this.#add(version);
-    this.#changes.push(version);
-    this.#unsavedBytes += version.bytes;
+  #write(history: KeyHistory, { key, value, lease }: Put): void {
+    const main = this.#revision + 1;
+    const sub = this.#changes++;
+    const { created: createRevision, count: version } = history;
+    const written = { main, sub, key, createRevision, version, value, lease };
+    const { block, length } = this.#blocks.add(written);
+    const bytes = length + versionKeyBytes;
+    this.#add({ history, main, sub, isDeletion: version === 0, bytes, block });
+    this.#unsavedBytes += bytes;
   }
 
-  #add(version: Version): void {
-    version.history.versions.push(version);
-    if (version.main >= this.#compacted) this.#log.push(version);
+  #add(version: VersionRow<KeyHistory>): void {
+    const row = version.history.add(version);
     this.#bytes += version.bytes;
+    if (version.main < this.#compacted) return;
+    if (this.#logged === this.#log.length) {
+      const grown = new Int32Array(2 * this.#logged);
+      grown.set(this.#log);
+      this.#log = grown;
+    }
+    this.#log[this.#logged++] = row;
   }
 
   #cleanKey(history: KeyHistory): void {
-    for (const version of history.versions.splice(0, history.replacedUntil(this.#compacted))) {
+    for (const row of history.takeReplaced(this.#compacted)) {
+      const version = this.#rows.get(row);
       this.#unsavedBytes += this.#blocks.remove(version);
       this.#bytes -= version.bytes;
       this.#removedBytes += version.bytes;
+      this.#rows.remove(row);
+      this.#read.delete(row);
     }
-    if (history.versions.length > 0) return;
+    if (history.newest !== undefined) return;
     this.#index.remove(history.key);
     this.#histories.delete(history.key);
+    this.#rows.histories.remove(history);
   }
-}
-
-function versionOf(
-  written: Pick<Version, "history" | "main" | "sub" | "isDeletion">,
-  encoded: Uint8Array,
-): Version {
-  const { history, main, sub, isDeletion } = written;
-  return {
-    history,
-    main,
-    sub,
-    isDeletion,
-    bytes: encoded.length + versionKeyBytes,
-    // A signed number of 32 bits needs no memory of its own.
-    sum: checksum(encoded) | 0,
-    block: undefined,
-  };
 }

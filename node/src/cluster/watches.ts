@@ -76,9 +76,10 @@ export class Watches {
   }
 
   /** After a revision is complete: wakes whoever waits for one of its changes. */
-  notify(changes: readonly Version[]): void {
+  notify(): void {
+    if (this.#watches.size === 0) return;
     const woken: Watch[] = [];
-    for (const version of changes) {
+    for (const version of this.#versions.since(this.#versions.revision)) {
       for (const watch of this.#byRange.at(version.history.key)) {
         if (!watch.isIdle || version.main < watch.position || isFiltered(watch, version)) continue;
         watch.isIdle = false;
@@ -134,8 +135,7 @@ export class Watches {
   /** Of the one key, or of all. */
   #changesSince({ range, position }: Watch): Iterable<Version> {
     if (!isSingle(range)) return this.#versions.since(position);
-    const history = this.#versions.history(range.from);
-    return history?.versions.slice(history.indexAt(position - 1) + 1) ?? [];
+    return this.#versions.history(range.from)?.since(position) ?? [];
   }
 
   #eventOf({ request }: Watch, version: Version): etcd.Event {

@@ -5,6 +5,7 @@
 export * from "./across.ts";
 export * from "./auth.ts";
 export * from "./bulk.ts";
+export * from "./packed-batch.ts";
 export * from "./cluster.ts";
 export * from "./ids.ts";
 export * from "./internal.ts";

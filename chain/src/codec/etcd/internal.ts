@@ -31,7 +31,7 @@ import {
   authUserListRequestWire,
   authUserRevokeRoleRequestWire,
 } from "./auth.ts";
-import { bulkBatchWire } from "./bulk.ts";
+import { packedBatchWire } from "./packed-batch.ts";
 import {
   compactionRequestWire,
   deleteRangeRequestWire,
@@ -142,7 +142,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   clusterMemberAttrSet: optional(1301, clusterMemberAttrSetRequestWire),
   outsideWrites: optional(10000, outsideWritesWire),
   reserveIds: optional(10001, reserveIdsWire),
-  bulkBatch: optional(10002, bulkBatchWire),
+  bulkBatch: optional(10002, packedBatchWire),
   partitions: optional(10003, partitionsRequestWire),
   chainHeight: optional(10010, chainHeightWire),
   changeGrant: optional(10011, changeGrantWire),

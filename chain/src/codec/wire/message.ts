@@ -33,7 +33,7 @@ export type MessageValue<M> = M extends Message<infer Value> ? Value : never;
 
 /** The writer that the last message left, if it is not too large to keep. */
 let spare: Writer | undefined;
-const spareBytesMax = 1024 * 1024;
+const spareBytesMax = 8 * 1024 * 1024;
 
 export function message<F extends Fields>(name: string, fields: F): Message<ValueOf<F>> {
   return new FieldTable<F>(name, fields);

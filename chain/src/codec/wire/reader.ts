@@ -92,6 +92,12 @@ export class Reader {
       this.#position = start + 1;
       return first;
     }
+    return this.#varintLonger();
+  }
+
+  /** Apart, so that V8 finds the usual case short enough to inline. */
+  #varintLonger(): number | undefined {
+    const start = this.#position;
     let value = 0;
     let scale = 1;
     for (let index = 0; index < 7; index++) {
@@ -195,6 +201,18 @@ export class Reader {
     return this.#take(this.length());
   }
 
+  /** As `bytes`, without a view: answers with where they start. They end at `position`. */
+  passBytes(): number {
+    const length = this.length();
+    this.#position += length;
+    return this.#position - length;
+  }
+
+  /** All that is left of the present message. */
+  rest(): Uint8Array {
+    return this.#take(this.#end - this.#position);
+  }
+
   /** @throws CodecError `UTF8_INVALID` */
   string(): string {
     const length = this.length();
@@ -225,8 +243,7 @@ export class Reader {
   /** The next field's number and wire type, packed as on the wire. */
   tag(): number {
     const tag = this.#varintSmall();
-    const number = tag === undefined ? 0 : Math.floor(tag / 8);
-    if (tag === undefined || number < 1 || number > 0x1fffffff) {
+    if (tag === undefined || tag < 8 || tag > 0xffffffff) {
       throw codecError("TAG_INVALID", { at: this.#position });
     }
     return tag;

@@ -1,0 +1,108 @@
+/**
+ * What is known of each kept version, as numbered rows outside V8's heap. Objects would be visited
+ * by every garbage collection: a write would cost more the more was written before it.
+ */
+import { defined } from "@pyralog/chain/base";
+import { Numbered } from "./numbered.ts";
+import type { Place } from "./version-records.ts";
+
+/** One write of one key. */
+export interface VersionRow<History> extends Place {
+  readonly history: History;
+  readonly isDeletion: boolean;
+  /** What it counts for in the quota. */
+  readonly bytes: number;
+  /** The number of the block in which it lies. */
+  readonly block: number;
+}
+
+export const noRow = -1;
+
+/** Where in a row each part begins. */
+const offsets = { main: 0, sub: 8, bytes: 12, history: 16, block: 20, previous: 24, deletion: 28 };
+const rowBytes = 32;
+const pageBits = 12;
+
+const startOf = (row: number): number => (row & ((1 << pageBits) - 1)) * rowBytes;
+
+export class VersionRows<History extends { readonly number: number }> {
+  readonly histories: Numbered<History> = new Numbered();
+  readonly #pages: DataView[] = [];
+  /** The row that was removed last; it names the one before. */
+  #free = noRow;
+  #count = 0;
+
+  /** `previous` is the row of the key's version before. Answers with the new one. */
+  add(version: VersionRow<History>, previous: number): number {
+    const row = this.#take();
+    const page = this.#pageOf(row);
+    const at = startOf(row);
+    page.setFloat64(at + offsets.main, version.main, true);
+    page.setInt32(at + offsets.sub, version.sub, true);
+    page.setInt32(at + offsets.bytes, version.bytes, true);
+    page.setInt32(at + offsets.history, version.history.number, true);
+    page.setInt32(at + offsets.block, version.block, true);
+    page.setInt32(at + offsets.previous, previous, true);
+    page.setUint8(at + offsets.deletion, version.isDeletion ? 1 : 0);
+    return row;
+  }
+
+  get(row: number): VersionRow<History> & { readonly row: number } {
+    const page = this.#pageOf(row);
+    const at = startOf(row);
+    return {
+      row,
+      main: this.revisionOf(row),
+      sub: page.getInt32(at + offsets.sub, true),
+      bytes: page.getInt32(at + offsets.bytes, true),
+      history: this.histories.get(page.getInt32(at + offsets.history, true)),
+      block: page.getInt32(at + offsets.block, true),
+      isDeletion: page.getUint8(at + offsets.deletion) === 1,
+    };
+  }
+
+  revisionOf(row: number): number {
+    return this.#pageOf(row).getFloat64(startOf(row) + offsets.main, true);
+  }
+
+  previousOf(row: number): number {
+    return this.#pageOf(row).getInt32(startOf(row) + offsets.previous, true);
+  }
+
+  setPrevious(row: number, previous: number): void {
+    this.#pageOf(row).setInt32(startOf(row) + offsets.previous, previous, true);
+  }
+
+  /** A later version gets its number. */
+  remove(row: number): void {
+    this.setPrevious(row, this.#free);
+    this.#free = row;
+  }
+
+  /** How many of these rows, which are in order, were written up to the revision. */
+  countUntil(rows: ArrayLike<number>, revision: number): number {
+    let [low, high] = [0, rows.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (this.revisionOf(rows[middle] ?? noRow) <= revision) low = middle + 1;
+      else high = middle;
+    }
+    return low;
+  }
+
+  #take(): number {
+    const free = this.#free;
+    if (free !== noRow) {
+      this.#free = this.previousOf(free);
+      return free;
+    }
+    if (startOf(this.#count) === 0) {
+      this.#pages.push(new DataView(new ArrayBuffer(rowBytes << pageBits)));
+    }
+    return this.#count++;
+  }
+
+  #pageOf(row: number): DataView {
+    return defined(this.#pages[row >> pageBits], "the row was given out");
+  }
+}
