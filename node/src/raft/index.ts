@@ -14,3 +14,4 @@ export type { Ready } from "./ready.ts";
 export type { LogStorage } from "./storage.ts";
 export * from "./types.ts";
 export * from "./wire.ts";
+export { entriesBytes } from "./entry-size.ts";

@@ -102,18 +102,23 @@ export class RawNode {
 
   /** @throws RaftError `PROPOSAL_DROPPED`; a proposal that is taken may get lost all the same. */
   propose(data: Uint8Array): void {
-    this.#propose(entryType.normal, data);
+    this.proposeAll([data]);
+  }
+
+  /** An entry for each, in one message: all are taken, or none. */
+  proposeAll(proposals: readonly Uint8Array[]): void {
+    this.#propose(entryType.normal, proposals);
   }
 
   /** As `propose`. A change that cannot be made now becomes an entry that does nothing. */
   proposeConfChange(change: ConfChange | ConfChangeV2): void {
     if ("changes" in change) {
-      this.#propose(entryType.confChangeV2, raftConfChangeV2Wire.encode(change));
-    } else this.#propose(entryType.confChange, raftConfChangeWire.encode(change));
+      this.#propose(entryType.confChangeV2, [raftConfChangeV2Wire.encode(change)]);
+    } else this.#propose(entryType.confChange, [raftConfChangeWire.encode(change)]);
   }
 
-  #propose(type: number, data: Uint8Array): void {
-    const entries: readonly Entry[] = [{ type, term: 0, index: 0, data }];
+  #propose(type: number, proposals: readonly Uint8Array[]): void {
+    const entries = proposals.map((data): Entry => ({ type, term: 0, index: 0, data }));
     this.#tell({ type: messageType.propose, from: this.#raft.id, entries });
   }
 

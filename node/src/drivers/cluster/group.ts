@@ -5,7 +5,7 @@
 import { refused } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type ClusterErrorCode } from "#cluster";
-import type { Clock, Entropy, Log } from "#ports";
+import type { Clock, Entropy, Log, Timers } from "#ports";
 import {
   messageType,
   none,
@@ -21,6 +21,7 @@ import {
   type Status,
 } from "#raft";
 import type { RaftLog } from "#storage";
+import { inPortions } from "./in-portions.ts";
 import { clusterLimits } from "./limits.ts";
 import { Proposals, type Answer } from "./proposals.ts";
 import { ReadRounds } from "./read-rounds.ts";
@@ -32,6 +33,7 @@ export interface GroupParts {
   /** The group's log, from where its state has come to. */
   readonly open: () => MemoryStorage;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly entropy: Entropy;
   readonly log: Log;
   /** Takes messages to other members; what cannot be delivered is reported back. */
@@ -50,6 +52,11 @@ export interface GroupParts {
   readonly failed: (error: unknown) => void;
 }
 
+interface Proposal {
+  readonly id: number;
+  readonly bytes: Uint8Array;
+}
+
 const noRequest = etcd.internalRaftRequestWire.empty();
 const { messageBytes, inflightMessagesMax, uncommittedBytesMax } = clusterLimits;
 /** A leader sends these while its own disk still works (Ongaro's dissertation, section 10.2.1). */
@@ -65,8 +72,10 @@ export class Group {
   #raft: RawNode;
   readonly #proposals: Proposals;
   readonly #reads: ReadRounds;
+  /** Those that came since the last `ready`: they share their messages and the answers to them. */
+  readonly #gathered: Proposal[] = [];
   /** Proposals that no leader has taken yet. */
-  readonly #unsent: { readonly id: number; readonly propose: () => void }[] = [];
+  readonly #unsent: { readonly ids: readonly number[]; readonly propose: () => void }[] = [];
   #awaited: {
     readonly isSo: (status: Status) => boolean;
     readonly resolve: () => void;
@@ -95,7 +104,7 @@ export class Group {
 
   /** Orders the request through the log; resolves with what applying it here gave. */
   propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
-    return this.#propose(request, (id, propose) => this.#offer(id, propose));
+    return this.#propose(request, (proposal) => this.#tell(() => this.#gathered.push(proposal)));
   }
 
   /**
@@ -103,9 +112,9 @@ export class Group {
    * get it late.
    */
   order(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
-    return this.#propose(request, (id, propose) => {
+    return this.#propose(request, ({ id, bytes }) => {
       const leads = this.status.role === "leader";
-      if (!leads || !this.#offerOnce(id, propose)) {
+      if (!leads || !this.#offerOnce([id], () => this.#raft.propose(bytes))) {
         this.#proposals.settle(id, refused(new ClusterError("NOT_LEADER")));
       }
     });
@@ -113,7 +122,7 @@ export class Group {
 
   #propose(
     request: Partial<etcd.InternalRaftRequest>,
-    offer: (id: number, propose: () => void) => void,
+    offer: (proposal: Proposal) => void,
   ): Promise<Answer> {
     const waiting = this.#proposals.add();
     if (waiting === undefined)
@@ -121,7 +130,7 @@ export class Group {
     const { id, answer } = waiting;
     const whole = { ...noRequest, ...request, id: BigInt(id) };
     const bytes = etcd.internalRaftRequestWire.encode(whole);
-    offer(id, () => this.#raft.propose(bytes));
+    offer({ id, bytes });
     return answer;
   }
 
@@ -131,14 +140,14 @@ export class Group {
     if (waiting === undefined)
       return Promise.resolve(refused(new ClusterError("REQUESTS_TOO_MANY")));
     const { id, answer } = waiting;
-    this.#offer(id, () => this.#raft.proposeConfChange({ ...change, id }));
+    this.#offer([id], () => this.#raft.proposeConfChange({ ...change, id }));
     return answer;
   }
 
   /** Nobody waits for an answer: it may get lost. */
   tell(request: Partial<etcd.InternalRaftRequest>): void {
     const bytes = etcd.internalRaftRequestWire.encode({ ...noRequest, ...request });
-    this.#offerOnce(Number(noRequest.id), () => this.#raft.propose(bytes));
+    this.#offerOnce([], () => this.#raft.propose(bytes));
   }
 
   /** Answers whoever waits for an entry of this group that is applied by now. */
@@ -211,18 +220,29 @@ export class Group {
     await this.#working;
   }
 
+  #offerGathered(): void {
+    const portions = inPortions(this.#gathered.splice(0), {
+      bytesOf: ({ bytes }) => bytes.length,
+      bytesMax: messageBytes,
+    });
+    for (const portion of portions) {
+      const ids = portion.map(({ id }) => id);
+      this.#offer(ids, () => this.#raft.proposeAll(portion.map(({ bytes }) => bytes)));
+    }
+  }
+
   /** Proposes now, or as soon as somebody leads. */
-  #offer(id: number, propose: () => void): void {
-    if (!this.#offerOnce(id, propose)) this.#unsent.push({ id, propose });
+  #offer(ids: readonly number[], propose: () => void): void {
+    if (!this.#offerOnce(ids, propose)) this.#unsent.push({ ids, propose });
   }
 
   /** False where nobody takes it now. */
-  #offerOnce(id: number, propose: () => void): boolean {
+  #offerOnce(ids: readonly number[], propose: () => void): boolean {
     let isTaken = true;
     this.#tell(() => {
       try {
         propose();
-        this.#proposals.sent(id, this.#term);
+        for (const id of ids) this.#proposals.sent(id, this.#term);
       } catch (error) {
         if (!(error instanceof RaftError) || error.code !== "PROPOSAL_DROPPED") throw error;
         isTaken = false;
@@ -240,19 +260,23 @@ export class Group {
       if (!(error instanceof RaftError)) throw error;
       this.#parts.log.write("debug", "a message was not taken", { err: error });
     }
-    this.#working ??= this.#work().finally(() => {
-      this.#working = undefined;
-    });
+    this.#working ??= this.#work();
   }
 
   async #work(): Promise<void> {
     try {
-      // What comes in the same turn shares one write.
-      await Promise.resolve();
-      while (!this.#isClosed && this.#raft.hasReady()) await this.#do(this.#raft.ready());
+      // What comes in the same turn of the event loop shares one write.
+      await this.#parts.timers.pause();
+      for (;;) {
+        this.#offerGathered();
+        if (this.#isClosed || !this.#raft.hasReady()) return;
+        await this.#do(this.#raft.ready());
+      }
     } catch (error) {
       this.#isClosed = true;
       this.#parts.failed(error);
+    } finally {
+      this.#working = undefined;
     }
   }
 
@@ -303,6 +327,8 @@ export class Group {
       applied: this.#storage.snapshot().metadata.index,
       maxSizePerMessage: messageBytes,
       maxInflightMessages: inflightMessagesMax,
+      maxInflightBytes: clusterLimits.inflightBytesMax,
+      maxCommittedSizePerReady: clusterLimits.appliedBytesMax,
       maxUncommittedSize: uncommittedBytesMax,
       checkQuorum: true,
       preVote: true,
@@ -312,7 +338,7 @@ export class Group {
 
   #ledAnew(): void {
     if (this.status.lead === none) return;
-    for (const { id, propose } of this.#unsent.splice(0)) this.#offer(id, propose);
+    for (const { ids, propose } of this.#unsent.splice(0)) this.#offer(ids, propose);
   }
 
   #ask(context: Uint8Array): void {

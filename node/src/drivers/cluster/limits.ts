@@ -14,11 +14,14 @@ export const clusterLimits = Object.freeze({
   heldWritesMax: 10_000,
   /** Entries on their way to one follower. */
   inflightMessagesMax: 256,
+  inflightBytesMax: 4 * 1024 * 1024,
+  /** Entries that are applied at once. */
+  appliedBytesMax: 2 * 1024 * 1024,
   messageBytes: 512 * 1024,
   uncommittedBytesMax: 64 * 1024 * 1024,
   /** Applied entries that are not saved yet: so much is replayed after a crash. */
   checkpointEntries: 20_000,
-  checkpointBytes: 16 * 1024 * 1024,
+  checkpointBytes: 4 * 1024 * 1024,
   /** What a follower that was away can fetch from the log; beyond it, it gets the whole state. */
   entriesKept: 10_000,
   entriesKeptBytes: 32 * 1024 * 1024,

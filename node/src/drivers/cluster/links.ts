@@ -1,12 +1,19 @@
 /** Sends members what is for them, on the channel that has room for it. */
 import type { Members } from "#cluster";
 import { messageBytesMax, type PeerId, type Wire } from "#ports";
-import { messageType, type Message } from "#raft";
+import { entriesBytes, messageType, type Message } from "#raft";
+import { inPortions } from "./in-portions.ts";
+import { clusterLimits } from "./limits.ts";
 import { peerMessageWire, type PeerMessage } from "./peer-messages.ts";
 
 const nothing = peerMessageWire.empty();
 /** Appends that a peer's queue had no room for: Raft sends them again. */
 const repeatable: ReadonlySet<number> = new Set([messageType.append, messageType.heartbeat]);
+
+const portion = {
+  bytesOf: ({ entries }: Message): number => entriesBytes(entries),
+  bytesMax: clusterLimits.messageBytes,
+};
 
 /** A member did not get a message of that group. */
 type Unreachable = (group: number, member: number) => void;
@@ -33,12 +40,14 @@ export class Links {
     this.#heard = { member, peer };
   }
 
-  /** Messages of a group to one member travel together. */
+  /** Messages of a group to one member travel together, as far as they fit. */
   sendRaft(group: number, messages: readonly Message[]): void {
-    const byMember = Map.groupBy(messages, ({ to }) => to);
-    for (const [to, raft] of byMember) {
-      if (this.send(to, { group, raft })) continue;
-      if (raft.some(({ type }) => repeatable.has(type))) this.#unreachable(group, to);
+    for (const [to, all] of Map.groupBy(messages, (message) => message.to)) {
+      const kinds = [...Map.groupBy(all, isOfEntries).values()];
+      for (const raft of kinds.flatMap((kind) => inPortions(kind, portion))) {
+        if (this.send(to, { group, raft })) continue;
+        if (raft.some(({ type }) => repeatable.has(type))) this.#unreachable(group, to);
+      }
     }
   }
 
@@ -52,7 +61,13 @@ export class Links {
 
   sendTo(peer: PeerId, message: Partial<PeerMessage>): boolean {
     const bytes = peerMessageWire.encode({ ...nothing, ...message });
-    const channel = bytes.length <= messageBytesMax.consensus ? "consensus" : "sync";
+    const isLong = bytes.length > messageBytesMax.consensus;
+    const channel = isLong || message.raft?.some(isOfEntries) === true ? "sync" : "consensus";
     return this.#wire.send({ peer, channel, bytes });
   }
+}
+
+/** These share one channel whatever their size, so that a small one never overtakes a large one. */
+function isOfEntries({ type }: Message): boolean {
+  return type === messageType.append || type === messageType.propose;
 }

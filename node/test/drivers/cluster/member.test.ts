@@ -50,6 +50,27 @@ describe("a cluster", () => {
     assert.deepEqual(cluster.failures, []);
   });
 
+  for (const [count, bytes] of [
+    [20, 1_500_000],
+    [45, 600_000],
+  ] as const) {
+    it(`brings back by the log a member that missed ${count} values of ${bytes} bytes`, async () => {
+      const cluster = new ACluster({ size: 3 });
+      const value = "v".repeat(bytes);
+      await cluster.world.finish(async () => {
+        await cluster.startAll();
+        await put(cluster.member("m0"), ["before", "1"]);
+        cluster.world.crash("m0", "power");
+        await put(cluster.member("m1"), ["first", "may be lost"]);
+        for (let key = 1; key <= count; key++) await put(cluster.member("m1"), [`${key}`, value]);
+        await cluster.start("m0");
+        await cluster.sleep(5_000);
+        assert.deepEqual(cluster.failures, []);
+        assert.ok((await get(cluster.member("m0"), `${count}`)) === value);
+      });
+    }).timeout(30_000);
+  }
+
   it("brings back a member that was away for longer than the log goes", async () => {
     const cluster = new ACluster({ size: 3 });
     await cluster.world.finish(async () => {

@@ -130,6 +130,7 @@ describe("a cluster that is split", () => {
       assert.equal(typeof (await put(other, ["b", "free"])), "object");
       await one.propose(aHeight(3, { outcomes: [anOutcome(1, true)] }));
       await Promise.all(writes);
+      await one.readBarrier();
       const [free, ...changed] = history(one).slice(2);
       assert.deepEqual([free, ...changed.slice(0, 2)], ["b@4", "a@5", "z@5"]);
       assert.deepEqual(new Set(changed.slice(2).map((change) => change[0])), new Set(["a", "z"]));
