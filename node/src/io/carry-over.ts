@@ -38,8 +38,7 @@ export function isOfLevel(names: readonly string[]): boolean {
 
 /** @throws PortError before anything is copied, where the disk lacks room or files are damaged */
 export async function carryOver({ from, to, engine, log }: CarryOver): Promise<void> {
-  await checkRoom(from);
-  await checkFiles(from);
+  await checkUnused(from);
   const level: Level = new ClassicLevel(from, { keyEncoding: "view", valueEncoding: "view" });
   await level.open();
   try {
@@ -55,6 +54,18 @@ export async function carryOver({ from, to, engine, log }: CarryOver): Promise<v
     log?.write("info", "carried the table over", { table: from });
   } finally {
     await level.close();
+  }
+}
+
+/** The lock is not ours yet. Files that come and go meanwhile are another process's work. */
+async function checkUnused(path: string): Promise<void> {
+  const before = await namesIn(path);
+  try {
+    await checkRoom(path);
+    await checkFiles(path);
+  } catch (cause) {
+    if ((await namesIn(path)).join() === before.join()) throw cause;
+    throw new PortError({ code: "LOCKED", facts: { path }, cause });
   }
 }
 
