@@ -4,7 +4,7 @@ import { ChainError } from "@pyralog/chain/base";
 const headerBytes = 4;
 
 /** A frame's memory grows as its bytes come, from this on: an announcement alone takes none. */
-const firstBytes = 64 * 1024;
+const firstBytesDefault = 64 * 1024;
 
 /**
  * - `FRAME_TOO_LONG`: the announced length is over the channel's limit.
@@ -16,6 +16,7 @@ export class FrameError extends ChainError<"FRAME_TOO_LONG" | "FRAMES_TOO_MANY">
 export class FrameReader {
   readonly #bytesMax: number;
   readonly #framesMax: number;
+  readonly #firstBytes: number;
   /** What the bytes of a header say so far. */
   #length = 0;
   #headerFilled = 0;
@@ -24,7 +25,12 @@ export class FrameReader {
   #frameBytes = 0;
   #frameFilled = 0;
 
-  constructor(limits: { readonly bytesMax: number; readonly framesMax: number }) {
+  constructor(limits: {
+    readonly bytesMax: number;
+    readonly framesMax: number;
+    readonly firstBytes?: number | undefined;
+  }) {
+    this.#firstBytes = limits.firstBytes ?? firstBytesDefault;
     this.#bytesMax = limits.bytesMax;
     this.#framesMax = limits.framesMax;
   }
@@ -84,7 +90,7 @@ export class FrameReader {
       const facts = { length, bytesMax: this.#bytesMax };
       throw new FrameError({ code: "FRAME_TOO_LONG", facts });
     }
-    this.#frame = new Uint8Array(Math.min(length, firstBytes));
+    this.#frame = new Uint8Array(Math.min(length, this.#firstBytes));
     this.#frameBytes = length;
     this.#frameFilled = 0;
     return taken;
@@ -125,6 +131,17 @@ export class SendQueue {
 
   /** Up to so many bytes of the waiting frames as one chunk; empty where nothing waits. */
   take(bytesMax: number): Uint8Array {
+    const frame = this.#frames[this.#first];
+    const begin = this.#taken - headerBytes;
+    const isInside = frame !== undefined && begin >= 0 && begin + bytesMax < frame.length;
+    if (!isInside) return this.#join(bytesMax);
+    // The middle of a long message needs no copy.
+    this.#taken += bytesMax;
+    this.#bytes -= bytesMax;
+    return frame.subarray(begin, begin + bytesMax);
+  }
+
+  #join(bytesMax: number): Uint8Array {
     const chunk = new Uint8Array(Math.min(bytesMax, this.#bytes));
     let offset = 0;
     while (offset < chunk.length) {

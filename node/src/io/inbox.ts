@@ -39,6 +39,7 @@ export class Inbox {
     this.#reader = new FrameReader({
       bytesMax: messageBytesMax[channel],
       framesMax: receive.messagesAtOnceMax,
+      firstBytes: receive.announcedBytesMax,
     });
     const { bytesPerSecond, messagesPerSecond } = receive;
     this.#bytes = new Allowance({ perSecond: bytesPerSecond, max: bytesPerSecond, nowMs });

@@ -22,4 +22,4 @@ export {
   type PeerAddress,
 } from "./peer-address.ts";
 export { systemClock, systemEntropy, systemTimers } from "./system.ts";
-export { wireLimitsDefault, type WireLimits } from "./wire-limits.ts";
+export { memberWireLimits, wireLimitsDefault, type WireLimits } from "./wire-limits.ts";

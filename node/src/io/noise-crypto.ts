@@ -10,10 +10,26 @@ export function createNoiseCrypto(native: () => Cipher = createNativeCipher): IC
   return {
     ...defaultCrypto,
     chaCha20Poly1305Encrypt: (...[plaintext, nonce, additional, key]) =>
-      cipher.seal({ bytes: plaintext.subarray(), nonce, additional, key }),
+      cipher.seal({ bytes: joined(plaintext), nonce, additional, key }),
     chaCha20Poly1305Decrypt: (...[sealed, nonce, additional, key, opened]) =>
-      cipher.open({ bytes: sealed.subarray(), nonce, additional, key }, opened),
+      cipher.open({ bytes: joined(sealed), nonce, additional, key }, opened),
   };
+}
+
+/** As long as a frame of noise can be. It spares each frame new memory. */
+const scratch = new Uint8Array(65_535);
+
+/** In one piece, to be read before the next call. */
+function joined(pieces: Uint8Array | Iterable<Uint8Array>): Uint8Array {
+  if (pieces instanceof Uint8Array) return pieces;
+  const [first, ...others] = pieces;
+  if (first !== undefined && others.length === 0) return first;
+  let length = 0;
+  for (const piece of pieces) {
+    scratch.set(piece, length);
+    length += piece.length;
+  }
+  return scratch.subarray(0, length);
 }
 
 function cipherOr(native: () => Cipher): Cipher | undefined {

@@ -10,6 +10,8 @@ import { RocksTable } from "./rocksdb/rocks-table.ts";
 export interface TableOptions {
   /** What was read before may be answered from memory, even for another copy of the same files. */
   readonly isCached?: boolean;
+  /** What the engine gathers for one file: the fewer files, the less often it merges them. */
+  readonly bufferBytes?: number;
   /** Told what takes long: carrying an old table over. */
   readonly log?: Log;
 }

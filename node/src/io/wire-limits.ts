@@ -12,6 +12,8 @@ interface ReceiveLimits {
   readonly messagesPerSecond: number;
   /** Messages in one chunk, which only who floods makes more. */
   readonly messagesAtOnceMax: number;
+  /** Memory that a message gets on its announcement alone, where the peer is trusted. */
+  readonly announcedBytesMax?: number;
 }
 
 /** Everything a peer can make grow, in one table. */
@@ -91,6 +93,19 @@ export const wireLimitsDefault: WireLimits = {
   unfinishedBytesMax: 128 * mebibyte,
   messageMs: 30_000,
   windowBytes: mebibyte,
+};
+
+const fromMember: ReceiveLimits = {
+  bytesPerSecond: 1024 * mebibyte,
+  messagesPerSecond: 100_000,
+  announcedBytesMax: 2 * mebibyte,
+  messagesAtOnceMax: 20_000,
+};
+
+/** Members of a cluster know each other, and all of its data goes this way. */
+export const memberWireLimits: Partial<WireLimits> = {
+  queues: { ...wireLimitsDefault.queues, sync: { messagesMax: 10_000, bytesMax: 48 * mebibyte } },
+  receive: { ...wireLimitsDefault.receive, consensus: fromMember, sync: fromMember },
 };
 
 assertWireLimits(wireLimitsDefault);

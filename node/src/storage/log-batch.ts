@@ -4,7 +4,7 @@
  * behind a damaged one proves that the damaged one had been whole. Checksums cover the place, so
  * bytes that landed elsewhere do not count.
  */
-import { assert, passing } from "@pyralog/chain/base";
+import { assert } from "@pyralog/chain/base";
 import { checksum } from "@pyralog/chain/merkle";
 
 /** magic, payload length, payload checksum, header checksum: four bytes each. */
@@ -17,9 +17,12 @@ export interface LogPlace {
   readonly offset: number;
 }
 
-export function encodeBatch(place: LogPlace, records: readonly Uint8Array[]): Uint8Array {
+/** Fills `batch`, which is as long as `batchBytes` says. */
+export function encodeBatch(
+  batch: Uint8Array,
+  { records, ...place }: LogPlace & { readonly records: readonly Uint8Array[] },
+): void {
   assert(records.length > 0, "a batch holds records");
-  const batch = passing.take(batchBytes(records));
   const view = new DataView(batch.buffer, batch.byteOffset, batch.length);
   let offset = batchHeaderBytes;
   for (const record of records) {
@@ -31,7 +34,6 @@ export function encodeBatch(place: LogPlace, records: readonly Uint8Array[]): Ui
   view.setUint32(4, batch.length - batchHeaderBytes);
   view.setUint32(8, checksum(batch.subarray(batchHeaderBytes)));
   view.setUint32(12, headerChecksum(batch, place));
-  return batch;
 }
 
 export function batchBytes(records: readonly Uint8Array[]): number {

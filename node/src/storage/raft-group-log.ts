@@ -55,7 +55,8 @@ export class RaftGroupLog {
     const [head] = entries;
     if (head === undefined) return;
     this.#places = this.#places.filter(({ index }) => index < head.index);
-    this.#places.push({ index: head.index, segment });
+    // One place for each segment, however many records lie in it.
+    if (this.#places.at(-1)?.segment !== segment) this.#places.push({ index: head.index, segment });
     if (this.#storage === undefined) this.#readAgain(entries, head.index);
     else this.#storage.append(entries);
   }

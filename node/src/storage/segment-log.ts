@@ -38,6 +38,8 @@ export class SegmentLog {
   #size: number;
   readonly #pending: Uint8Array[] = [];
   #pendingBytes = 0;
+  /** One batch is written at a time, so all are put together here. */
+  #memory = new Uint8Array(0);
   #appended = 0;
   #synced = 0;
   #writing: Promise<void> | undefined;
@@ -177,13 +179,17 @@ export class SegmentLog {
   }
 
   async #writeBatch(records: readonly Uint8Array[]): Promise<void> {
-    if (this.#size > 0 && this.#size + batchBytes(records) > this.#segmentBytes) {
+    const length = batchBytes(records);
+    if (this.#size > 0 && this.#size + length > this.#segmentBytes) {
       await this.#file.close();
       this.#file = await this.#disk.open(pathOf(this.#directory, this.#last + 1));
       this.#last++;
       this.#size = 0;
     }
-    const batch = encodeBatch({ segment: this.#last, offset: this.#size }, records);
+    const memory = length <= this.#memory.length ? this.#memory : new Uint8Array(length);
+    if (length <= batchBytesMax) this.#memory = memory;
+    const batch = memory.subarray(0, length);
+    encodeBatch(batch, { segment: this.#last, offset: this.#size, records });
     await this.#file.write(this.#size, batch);
     await this.#file.sync();
     this.#size += batch.length;

@@ -15,6 +15,7 @@ import {
   freeBytesUnder,
   LinkControl,
   loadCrypto,
+  memberWireLimits,
   openDisk,
   openTable,
   peerIdFromSecretKey,
@@ -37,6 +38,9 @@ export interface ThreadWorld {
   readonly openDisk: (root: string) => Promise<Disk>;
 }
 
+/** RocksDB's own default, four times that of its package. */
+const bufferBytes = 64 * 1024 * 1024;
+
 const tell = (news: ClusterNews): void => parentPort?.postMessage(news);
 const failed = (error: unknown): void => tell({ kind: "failed", error: portableFrom(error) });
 
@@ -56,7 +60,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     else if (call.kind === "stop") void stop();
     else chain.hear(call);
   });
-  const table = await openTable(`${directory}/data.db`, { log });
+  const table = await openTable(`${directory}/data.db`, { log, bufferBytes });
   const member = await createMember(order, { ...world, table, links });
   await member.start();
   const { crypto } = await loadCrypto();
@@ -96,6 +100,7 @@ async function createMember(
     peers: config.members.map(textFromPeerAddress),
     log,
     accepts: (peer) => isConfigured(peer) || member.knows(peer),
+    limits: memberWireLimits,
     control: links,
   });
   const member = await openMember({

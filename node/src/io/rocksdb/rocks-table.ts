@@ -12,6 +12,8 @@ const scanPage = 500;
 /** Writes handed over before the event loop has a turn. */
 const writesPerTurn = 2_000;
 
+const bufferBytesDefault = 16 * 1024 * 1024;
+
 interface Entry {
   readonly key: Uint8Array;
   readonly value: Uint8Array;
@@ -36,12 +38,17 @@ export class RocksTable implements Table {
     readonly engine: Engine;
     readonly path: string;
     readonly isCached?: boolean;
+    readonly bufferBytes?: number;
     /** Called once, when others may open it again. */
     readonly closed?: () => void;
   }) {
-    const { engine, path, isCached = true, closed } = options;
+    const { engine, path, isCached = true, bufferBytes = bufferBytesDefault, closed } = options;
     this.#engine = engine;
-    this.#database = engine.RocksDatabase.open(path, { ...engineOptions, noBlockCache: !isCached });
+    this.#database = engine.RocksDatabase.open(path, {
+      ...engineOptions,
+      noBlockCache: !isCached,
+      writeBufferSize: bufferBytes,
+    });
     this.#closed = closed;
   }
 
