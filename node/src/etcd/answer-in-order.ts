@@ -3,10 +3,9 @@
  * ends it: whoever sent later ones would not know which of them count.
  */
 import type { StreamCall } from "./grpc/index.ts";
+import { etcdLimits } from "./limits.ts";
 
 interface Work<Request, Done, Response> {
-  /** Requests without an answer, before no more are read. */
-  readonly waitingMax: number;
   /** `before` is the work on the request before, if that still goes on. */
   begin(request: Request, before: Promise<Done> | undefined): Promise<Done>;
   /** Called when the client is ready for it: what is large is held once, not for all that wait. */
@@ -24,7 +23,8 @@ export async function answerInOrder<Request, Done, Response>(
 class OrderedStream<Request, Done, Response> {
   readonly #call: StreamCall<Request, Response>;
   readonly #work: Work<Request, Done, Response>;
-  readonly #begun: Promise<Done>[] = [];
+  readonly #begun: { readonly done: Promise<Done>; readonly bytes: number }[] = [];
+  #bytes = 0;
   #hasEnded = false;
   #wakeSender: (() => void) | undefined;
   #wakeReceiver: (() => void) | undefined;
@@ -40,17 +40,22 @@ class OrderedStream<Request, Done, Response> {
 
   async #receive(): Promise<void> {
     for (;;) {
-      while (this.#begun.length >= this.#work.waitingMax) {
+      while (
+        this.#begun.length >= etcdLimits.bulkBatchesMax ||
+        this.#bytes >= etcdLimits.bulkBytesMax
+      ) {
         await new Promise<void>((resolve) => {
           this.#wakeReceiver = resolve;
         });
       }
       const request = await this.#call.receive();
       if (request === undefined) break;
-      const begun = this.#work.begin(request, this.#begun.at(-1));
+      const bytes = this.#call.requestBytes;
+      const done = this.#work.begin(request, this.#begun.at(-1)?.done);
       // Whoever waits for an earlier one that fails never looks at it.
-      begun.catch(() => undefined);
-      this.#begun.push(begun);
+      done.catch(() => undefined);
+      this.#begun.push({ done, bytes });
+      this.#bytes += bytes;
       this.#wakeSender?.();
     }
     this.#hasEnded = true;
@@ -61,8 +66,9 @@ class OrderedStream<Request, Done, Response> {
     for (;;) {
       const [begun] = this.#begun;
       if (begun !== undefined) {
-        await this.#call.send(this.#work.answer(await begun));
-        void this.#begun.shift();
+        await this.#call.send(this.#work.answer(await begun.done));
+        this.#begun.shift();
+        this.#bytes -= begun.bytes;
         this.#wakeReceiver?.();
         continue;
       }

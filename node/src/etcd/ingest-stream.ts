@@ -9,14 +9,12 @@ import { checkBulkBatch, ClusterError, type Outcome } from "#cluster";
 import { answerInOrder } from "./answer-in-order.ts";
 import { refuse, type ClusterDoor } from "./cluster-door.ts";
 import type { StreamCall } from "./grpc/index.ts";
-import { etcdLimits } from "./limits.ts";
 
 type Call = StreamCall<etcd.BulkBatch, etcd.BulkReceipt>;
 
 /** Until everything is acknowledged that the client sent before it ended its side. */
 export function ingest(door: ClusterDoor, call: Call): Promise<void> {
   return answerInOrder<etcd.BulkBatch, etcd.BulkReceipt, etcd.BulkReceipt>(call, {
-    waitingMax: etcdLimits.bulkBatchesMax,
     begin: (batch, before) => write({ door, call, batch, before }),
     answer: (receipt) => receipt,
   });

@@ -26,8 +26,9 @@ export const etcdLimits = {
   watchProgressMs: 600_000,
   /** For whoever waits until a compaction is through. */
   keysCleanedPerTurn: 1000,
-  /** Batches of one bulk stream that are on their way into the log. */
-  bulkBatchesMax: 32,
+  /** Messages of one bulk stream that wait for their answer, and their bytes. */
+  bulkBatchesMax: 256,
+  bulkBytesMax: 4 * 1024 * 1024,
   bulk: bulkLimits,
   /** Passwords that are being checked or hashed, or wait for it. */
   passwordsWaitingMax: 256,

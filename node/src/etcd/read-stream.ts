@@ -2,19 +2,17 @@
  * One stream of reads, some in each message. All of a message see one state; unless every one of
  * them is content with what this member has, that state has all that was committed before.
  */
-import type { etcd } from "@pyralog/chain/codec";
+import { etcd } from "@pyralog/chain/codec";
 import { checkRangeRequest, ClusterError, requestLimits } from "#cluster";
 import { answerInOrder } from "./answer-in-order.ts";
 import { refuse, valueOf, type ClusterDoor } from "./cluster-door.ts";
 import type { StreamCall } from "./grpc/index.ts";
-import { etcdLimits } from "./limits.ts";
 
 type Call = StreamCall<etcd.BulkReads, etcd.BulkReadReplies>;
 
 /** Until everything is answered that the client asked before it ended its side. */
 export function answerReads(door: ClusterDoor, call: Call): Promise<void> {
   return answerInOrder(call, {
-    waitingMax: etcdLimits.bulkBatchesMax,
     begin: async (asked) => {
       await ready(door, asked);
       return asked;
@@ -35,5 +33,6 @@ async function ready(door: ClusterDoor, { reads }: etcd.BulkReads): Promise<void
   for (const read of reads) refuse(checkRangeRequest(read));
   if (reads.every(({ serializable }) => serializable)) return;
   if (door.backend.status().isLearner) throw new ClusterError("LEARNER_UNSUPPORTED");
-  await door.readBarrier();
+  const success = reads.map((requestRange) => ({ ...etcd.requestOpWire.empty(), requestRange }));
+  await door.readBarrier({ txn: { compare: [], success, failure: [] } });
 }

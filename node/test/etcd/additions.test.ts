@@ -87,7 +87,7 @@ describe("the service of ids", () => {
 /** Says everything at once, and hears everything in memory. */
 class Client implements StreamCall<etcd.BulkBatch, etcd.BulkReceipt> {
   readonly commonName = undefined;
-  readonly requestBytes = 0;
+  requestBytes = 0;
   readonly signal = aCaller.signal;
   readonly heard: (readonly [sequence: bigint, revision: bigint | undefined])[] = [];
   taken = 0;
@@ -154,13 +154,29 @@ describe("a bulk stream", () => {
   });
 
   it("reads no further while too much is on its way", async () => {
-    const client = new Client(Array.from({ length: 100 }, (_, index) => index + 1));
+    const client = new Client(Array.from({ length: 1000 }, (_, index) => index + 1));
     backend.propose = () => new Promise(() => undefined);
     void ingest(door, client);
     await new Promise((resolve) => {
       setImmediate(resolve);
     });
     assert.equal(client.taken, etcdLimits.bulkBatchesMax);
+  });
+
+  it("reads fewer batches ahead where they are large", async () => {
+    const client = new Client(Array.from({ length: 20 }, (_, index) => index + 1));
+    client.requestBytes = etcdLimits.bulkBytesMax / 4;
+    const propose = backend.propose.bind(backend);
+    const gate = Promise.withResolvers<void>();
+    backend.propose = (request) => gate.promise.then(() => propose(request));
+    const done = ingest(door, client);
+    await new Promise((resolve) => {
+      setImmediate(resolve);
+    });
+    assert.equal(client.taken, 4);
+    gate.resolve();
+    await done;
+    assert.equal(client.heard.length, 20);
   });
 
   it("writes nothing for whoever may not", async () => {
@@ -210,6 +226,16 @@ describe("a stream of reads", () => {
     backend.readBarrier = () => put(a, "new");
     assert.deepEqual(await read([[{ key: a, serializable: true }]]), [["old"]]);
     assert.deepEqual(await read([[{ key: a, serializable: true }, { key: a }]]), [["new", "new"]]);
+  });
+
+  it("names its keys to the cluster, which may have to hear from the chain first", async () => {
+    let named;
+    backend.readBarrier = (asked?: { txn?: etcd.TxnRequest | undefined }) => {
+      named = asked?.txn?.success.map(({ requestRange }) => requestRange?.key);
+      return Promise.resolve();
+    };
+    await read([[{ key: a }, { key: b }]]);
+    assert.deepEqual(named, [a, b]);
   });
 
   it("ends with the first refusal", async () => {

@@ -7,8 +7,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Etcd3, type IOptions } from "etcd3";
 import { after, before, describe, it } from "mocha";
+import { etcd as api } from "@pyralog/chain/codec";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
 import { itServesKeys, itServesUsers } from "./etcd3-cases.ts";
+import { endOf, framed, GrpcClient } from "./grpc-client.ts";
 
 const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const waitMsMax = 90_000;
@@ -102,6 +104,38 @@ describe("a cluster of three machines", function () {
 
   itServesKeys(connect);
   itServesUsers(connect);
+
+  it("takes a bulk stream at any machine, and what is sent again once", async () => {
+    const each = 300;
+    for (const [index, { etcd }] of (network.ready.clusters[0]?.nodes ?? []).entries()) {
+      const grpc = new GrpcClient(`http://${etcd}`);
+      const stream = grpc.open("/pyralog.cluster.v1.Bulk/Ingest");
+      const ended = endOf(stream);
+      const sequences = Array.from({ length: (index + 1) * each }, (_, at) => BigInt(at + 1));
+      for (const sequence of sequences) {
+        // Now and then as much as a request may be, which takes another way between machines.
+        const value = new Uint8Array(sequence % 200n === 0n ? 70_000 : 100);
+        const keys = Array.from({ length: 20 }, (_, put) => Buffer.from(`bulk/${put}`));
+        const puts = keys.map((key) => ({ key, value, lease: 0n }));
+        stream.write(framed(api.bulkBatchWire.encode({ client: 1n, sequence, puts })));
+      }
+      stream.end();
+      const { status, message, messages } = await ended;
+      grpc.close();
+      assert.equal(status, 0, message);
+      assert.deepEqual(
+        messages.map((bytes) => api.bulkReceiptWire.decode(bytes).sequence),
+        sequences,
+      );
+    }
+    for (const client of clients) {
+      const { kvs } = await client.getAll().prefix("bulk/").exec();
+      assert.deepEqual(
+        kvs.map(({ version }) => Number(version)),
+        Array.from({ length: 20 }, () => 3 * each),
+      );
+    }
+  });
 
   it("answers later through a machine whose links lag, until they are healed", async () => {
     const lagMs = 200;

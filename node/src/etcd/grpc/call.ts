@@ -30,6 +30,8 @@ const responseHeaders: OutgoingHttpHeaders = {
   "content-type": "application/grpc",
 };
 
+const widened = new WeakSet<object>();
+
 export class GrpcCall {
   readonly commonName: string | undefined;
   readonly #stream: ServerHttp2Stream;
@@ -87,6 +89,16 @@ export class GrpcCall {
     this.#controller ??= new AbortController();
     if (this.#failure !== undefined) this.#controller.abort(this.#failure);
     return this.#controller.signal;
+  }
+
+  /** Lets the client send more without waiting, in fewer frames: for calls that bring much. */
+  widen(): void {
+    const { session } = this.#stream;
+    if (session === undefined || widened.has(session)) return;
+    widened.add(session);
+    const bytes = limits.wideWindowBytes;
+    session.settings({ initialWindowSize: bytes, maxFrameSize: bytes });
+    session.setLocalWindowSize(bytes);
   }
 
   /** The next message; nothing after the last. @throws GrpcError once the call is over. */

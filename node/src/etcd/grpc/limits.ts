@@ -7,6 +7,8 @@ export const grpcLimits = {
   streamsPerConnectionMax: 1000,
   /** What a connection may send before we have read it, in one call or in all: HTTP/2's default. */
   windowBytes: 65_535,
+  /** The same on a connection that has brought data in bulk. */
+  wideWindowBytes: 1024 * 1024,
   /** Messages of one call that came and are not taken yet, before it is read no further. */
   messagesQueuedMax: 16,
   /** Bytes of requests that are not taken yet, of all calls together. */

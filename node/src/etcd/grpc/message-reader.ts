@@ -34,33 +34,42 @@ export class MessageReader {
     this.#size ??= this.#readPrefix();
     const end = prefixBytes + this.#size;
     if (this.#length < end) return undefined;
-    const whole = this.#joined();
+    const whole = this.#first(end);
     this.#size = undefined;
     this.#length -= end;
-    this.#chunks = this.#length === 0 ? [] : [whole.subarray(end)];
+    if (whole.length === end) this.#chunks.shift();
+    else this.#chunks[0] = whole.subarray(end);
     return whole.subarray(prefixBytes, end);
   }
 
   #readPrefix(): number {
-    const [first] = this.#chunks;
-    const start = first !== undefined && first.length >= prefixBytes ? first : this.#joined();
-    const [isCompressed = 0, ...lengthBytes] = start.subarray(0, prefixBytes);
+    const start = this.#first(prefixBytes);
+    const isCompressed = start[0];
     if (isCompressed !== 0) {
       const message = "grpc: compressed flag set with identity or empty encoding";
       throw new GrpcError({ code: "MESSAGE_INVALID", message });
     }
-    const size = lengthBytes.reduce((sum, byte) => sum * 256 + byte, 0);
+    let size = 0;
+    for (let at = 1; at < prefixBytes; at++) size = size * 256 + (start[at] ?? 0);
     if (size <= this.#messageBytesMax) return size;
     const limit = `${String(size)} vs. ${String(this.#messageBytesMax)}`;
     const message = `grpc: received message larger than max (${limit})`;
     throw new GrpcError({ code: "MESSAGE_TOO_LARGE", message });
   }
 
-  #joined(): Uint8Array {
+  /** The first chunk, made at least so long. What follows is not copied with it. */
+  #first(bytes: number): Uint8Array {
     const [first] = this.#chunks;
-    if (this.#chunks.length === 1 && first !== undefined) return first;
-    const whole = concatBytes(this.#chunks);
-    this.#chunks = [whole];
+    if (first !== undefined && first.length >= bytes) return first;
+    const [taken, rest]: [Uint8Array[], Uint8Array[]] = [[], []];
+    let left = bytes;
+    for (const chunk of this.#chunks) {
+      if (left > 0) taken.push(chunk.subarray(0, left));
+      if (left < chunk.length) rest.push(chunk.subarray(left));
+      left = Math.max(0, left - chunk.length);
+    }
+    const whole = concatBytes(taken);
+    this.#chunks = [whole, ...rest];
     return whole;
   }
 }

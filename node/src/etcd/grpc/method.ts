@@ -32,13 +32,19 @@ export interface StreamCall<Request, Response> extends Caller {
 }
 
 export function streaming<Request, Response>(
-  wires: { readonly request: Message<Request>; readonly response: Message<Response> },
+  wires: {
+    readonly request: Message<Request>;
+    readonly response: Message<Response>;
+    /** Whether clients bring data in bulk. */
+    readonly isWide?: boolean;
+  },
   run: (call: StreamCall<Request, Response>) => Promise<void>,
 ): Method {
   return {
     kind: "stream",
-    serve: (call) =>
-      run({
+    serve: (call) => {
+      if (wires.isWide === true) call.widen();
+      return run({
         commonName: call.commonName,
         header: (name) => call.header(name),
         get requestBytes() {
@@ -52,7 +58,8 @@ export function streaming<Request, Response>(
           return bytes === undefined ? undefined : decoded(wires.request, bytes);
         },
         send: (response) => call.send(wires.response.encode(response)),
-      }),
+      });
+    },
   };
 }
 
