@@ -5,19 +5,21 @@
  * while before they are measured, as servers have that run for longer than a minute; what a node
  * costs when nobody asks is taken off on both. Sketch: a put is one HTTP/2 stream, which node:http2
  * alone answers for 35 µs; the rest should be no more than that again. In a stream there is no such
- * price: a put costs what decoding, three logs and three tables take, some 5 µs on each node.
+ * price: a put costs what decoding, three logs and three tables take, some 3 µs on each node.
  */
 import { collectGarbage } from "./cpu-micros.ts";
 import { BlockIntervals } from "./cluster/block-intervals.ts";
 import { Client } from "./cluster/client.ts";
-import { startOriginal } from "./cluster/original.ts";
+import { findOriginals, startOriginal } from "./cluster/original.ts";
 import { measureCpu, type Side } from "./cluster/side.ts";
 import {
+  emptyCalls,
   ingest,
   puts,
   reads,
   streamedReads,
   transactions,
+  transactionsOfNewKeys,
   watchers,
   type Load,
 } from "./cluster/loads.ts";
@@ -41,8 +43,12 @@ const blocksWatched = 10;
 const slowdownTarget = 1.5;
 
 export async function run(report: Report): Promise<void> {
-  const original = await startOriginal({ basePort: originalPort, members: nodesCount });
+  const originals = new Map<string, Side>();
   try {
+    for (const { program, version } of findOriginals()) {
+      const port = originalPort + 2 * nodesCount * originals.size;
+      originals.set(version, await startOriginal({ program, basePort: port, members: nodesCount }));
+    }
     const local = await startLocal({}, { basePort, clusters: 1, nodes: nodesCount });
     const ours: Side = {
       pids: local.nodes.map(({ pid }) => pid),
@@ -51,32 +57,41 @@ export async function run(report: Report): Promise<void> {
     };
     try {
       report({ figure: "nodes on each side", value: nodesCount, unit: "" });
-      await compare(report, { ours, original });
+      await compare(report, { ours, originals });
       await compareIntervals(report, { ours, rpc: local.nodes[0]?.rpc ?? "" });
     } finally {
       ours.client.close();
       await ours.stop();
     }
   } finally {
-    original.client.close();
-    await original.stop();
+    for (const original of originals.values()) {
+      original.client.close();
+      await original.stop();
+    }
   }
 }
 
 interface Sides {
   readonly ours: Side;
-  readonly original: Side;
+  /** By version. */
+  readonly originals: ReadonlyMap<string, Side>;
 }
 
 async function compare(report: Report, sides: Sides): Promise<void> {
-  const tellOf = async (figure: string, loads: Loads): Promise<void> =>
-    reportRatio(report, { figure, measured: await measureBoth(sides, loads) });
+  const tellOf = async (figure: string, loads: Loads): Promise<void> => {
+    for (const [version, measured] of await measureAll(sides, loads)) {
+      reportRatio(report, { figure, version, measured });
+    }
+  };
   const tell = (figure: string, load: Load): Promise<void> =>
     tellOf(figure, { ours: load, original: load });
   // A store that was empty: what is read has to be there.
-  for (const { client } of [sides.ours, sides.original]) await transactions.run(client, 10);
+  for (const { client } of [sides.ours, ...sides.originals.values()]) {
+    await transactions.run(client, 10);
+  }
   await tell("linearizable read, before the writes", reads.linearizable);
   await tell("plain read, before the writes", reads.plain);
+  await tell("call that does nothing: HTTP/2 and gRPC alone", emptyCalls);
   await tell("put", puts);
   await tell("transaction of 100 puts", transactions);
   await tell("put seen by 100 watchers", watchers);
@@ -95,8 +110,12 @@ async function compare(report: Report, sides: Sides): Promise<void> {
   }
   for (const together of batchPuts) {
     const figure = `bulk stream, ${together} puts a batch, against transactions of 100`;
-    await tellOf(figure, { ours: ingest({ together }), original: transactions });
+    await tellOf(figure, { ours: ingest({ together, isNew: false }), original: transactions });
   }
+  await tellOf("bulk stream, new keys and random values, against transactions of 100", {
+    ours: ingest({ together: 1_000, isNew: true }),
+    original: transactionsOfNewKeys,
+  });
 }
 
 interface Loads {
@@ -109,32 +128,39 @@ interface Round {
   readonly original: number;
 }
 
-async function measureBoth({ ours, original }: Sides, loads: Loads): Promise<readonly Round[]> {
-  const measured: Round[] = [];
+/** The rounds beside each version of etcd. */
+async function measureAll(
+  { ours, originals }: Sides,
+  loads: Loads,
+): Promise<ReadonlyMap<string, readonly Round[]>> {
+  const measured = new Map<string, readonly Round[]>();
   for (let round = 0; round < warmRounds; round++) {
     await loads.ours.run(ours.client, loads.ours.count);
-    await loads.original.run(original.client, loads.original.count);
+    for (const { client } of originals.values()) {
+      await loads.original.run(client, loads.original.count);
+    }
   }
   for (let round = 0; round < rounds; round++) {
     collectGarbage({ type: "major" });
-    measured.push({
-      ours: await measureCpu(ours, loads.ours),
-      original: await measureCpu(original, loads.original),
-    });
+    const here = await measureCpu(ours, loads.ours);
+    for (const [version, side] of originals) {
+      const both = { ours: here, original: await measureCpu(side, loads.original) };
+      measured.set(version, [...(measured.get(version) ?? []), both]);
+    }
   }
   return measured;
 }
 
 function reportRatio(
   report: Report,
-  told: { readonly figure: string; readonly measured: readonly Round[] },
+  told: { readonly figure: string; readonly version: string; readonly measured: readonly Round[] },
 ): void {
-  const { figure, measured } = told;
+  const { figure, version, measured } = told;
   const ours = median(measured.map((round) => round.ours));
   const original = median(measured.map((round) => round.original));
   const ratios = measured.map((round) => round.ours / round.original);
   const spread = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
-  const costs = `${ours.toFixed(0)} µs here, ${original.toFixed(0)} µs in etcd 3.6.16`;
+  const costs = `${ours.toFixed(0)} µs here, ${original.toFixed(0)} µs in etcd ${version}`;
   const compared = `${costs}; rounds ${spread}`;
   report({ figure, value: ours / original, unit: "× etcd's CPU", compared });
 }

@@ -1,4 +1,5 @@
-/** What both sides are asked: the same bytes, encoded before the clock runs. */
+/** What both sides are asked: the same keys and values. */
+import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -14,8 +15,10 @@ const keysCount = 1_000;
 const value = new Uint8Array(100).fill(7);
 const putsTogether = 100;
 const watchersCount = 100;
-/** Batches that wait for their receipt. */
-const batchesMax = 16;
+/** Puts that wait for their receipt: as many as in the transactions that are under way at once. */
+const putsWaitingMax = 20_000;
+/** Hundreds of new keys in a round: both sides end with a million. */
+const newHundreds = 2_000;
 const readsCount = 2_000;
 /** Messages of reads that wait for their answer: as many as calls under way elsewhere. */
 const messagesMax = 256;
@@ -31,9 +34,16 @@ const putOf = (index: number): etcd.PutRequest => ({
   value,
 });
 
-const putFrames = Array.from({ length: keysCount }, (_, index) =>
-  framed(etcd.putRequestWire.encode(putOf(index))),
-);
+let newKeysCount = 0;
+/** A key that no store has yet, with a value that no engine can pack. */
+const newPut = (): etcd.PutRequest => ({
+  ...etcd.putRequestWire.empty(),
+  key: bytesFromText(`new/${String(newKeysCount++).padStart(10, "0")}`),
+  value: randomBytes(value.length),
+});
+
+const knownPuts = Array.from({ length: keysCount }, (_, index) => putOf(index));
+const putFrames = knownPuts.map((put) => framed(etcd.putRequestWire.encode(put)));
 
 export const puts: Load = unary({
   path: "/etcdserverpb.KV/Put",
@@ -41,17 +51,33 @@ export const puts: Load = unary({
   frames: putFrames,
 });
 
-export const transactions: Load = unary({
-  path: "/etcdserverpb.KV/Txn",
-  count: 200,
-  frames: Array.from({ length: keysCount / putsTogether }, (_, batch) => {
-    const success = Array.from({ length: putsTogether }, (_put, index) => ({
-      ...etcd.requestOpWire.empty(),
-      requestPut: putOf(batch * putsTogether + index),
-    }));
-    return framed(etcd.txnRequestWire.encode({ ...etcd.txnRequestWire.empty(), success }));
-  }),
+/** What a single call costs before it does anything. */
+export const emptyCalls: Load = unary({
+  path: "/grpc.health.v1.Health/Check",
+  count: 2_000,
+  frames: [framed(new Uint8Array(0))],
 });
+
+function transactionOf(putAt: (index: number) => etcd.PutRequest): Uint8Array {
+  const success = Array.from({ length: putsTogether }, (_, index) => ({
+    ...etcd.requestOpWire.empty(),
+    requestPut: putAt(index),
+  }));
+  return framed(etcd.txnRequestWire.encode({ ...etcd.txnRequestWire.empty(), success }));
+}
+
+const txn = { path: "/etcdserverpb.KV/Txn", count: 200 };
+export const transactions: Load = unary({
+  ...txn,
+  frames: Array.from({ length: keysCount / putsTogether }, (_, batch) =>
+    transactionOf((index) => putOf(batch * putsTogether + index)),
+  ),
+});
+
+export const transactionsOfNewKeys: Load = {
+  count: newHundreds,
+  run: (client, count) => client.callAll({ ...txn, count, request: () => transactionOf(newPut) }),
+};
 
 const readOf = (index: number, serializable: boolean): etcd.RangeRequest => ({
   ...etcd.rangeRequestWire.empty(),
@@ -127,7 +153,8 @@ export function streamedReads(options: {
     return framed(etcd.bulkReadsWire.encode({ reads: asked }));
   });
   return {
-    count: readsCount,
+    // They are cheap, and the system counts CPU time in hundredths of a second.
+    count: 10 * readsCount,
     run: async (client, count) => {
       const stream = client.open("/pyralog.cluster.v1.Bulk/Read");
       const messages = Math.ceil(count / together);
@@ -149,21 +176,26 @@ export function streamedReads(options: {
   };
 }
 
+interface Batches {
+  readonly together: number;
+  readonly isNew: boolean;
+}
+
 /**
  * One stream of a client of its own; an operation is a hundred puts, as in a transaction. They are
- * so many that each round has its part of a node's checkpoints, one for every 16 MiB: what a put
+ * so many that each round has its part of a node's checkpoints and of the engine's files: what a put
  * costs there counts too.
  */
-export function ingest({ together }: { readonly together: number }): Load {
+export function ingest({ together, isNew }: Batches): Load {
   return {
-    count: 1_500,
+    count: isNew ? newHundreds : 5_000,
     run: async (client, count) => {
       const number = BigInt(Date.now());
       const batches = Math.ceil((count * putsTogether) / together);
       let received = 0;
       for (let attempt = 0; received < batches; attempt++) {
         if (attempt === attemptsMax) throw new Error("the bulk stream ends early each time");
-        received = await send(client, { number, received, batches, together });
+        received = await send(client, { number, received, batches, together, isNew });
         if (received < batches) await sleep(pauseMs);
       }
     },
@@ -173,20 +205,19 @@ export function ingest({ together }: { readonly together: number }): Load {
 /** The last batch that got its receipt: a stream ends when the cluster changes its leader. */
 async function send(
   client: Client,
-  work: {
+  work: Batches & {
     readonly number: bigint;
     readonly received: number;
     readonly batches: number;
-    readonly together: number;
   },
 ): Promise<number> {
-  const { number, batches, together } = work;
+  const { batches, together } = work;
   const stream = client.open("/pyralog.cluster.v1.Bulk/Ingest");
   let { received } = work;
   let sent = received;
   const fill = (): void => {
-    while (sent < batches && sent < received + batchesMax) {
-      stream.write(batchOf({ number, sequence: ++sent, together }));
+    while (sent < batches && sent < received + putsWaitingMax / together) {
+      stream.write(batchOf({ ...work, sequence: ++sent }));
     }
     if (sent === batches) stream.end();
   };
@@ -198,16 +229,10 @@ async function send(
   return received;
 }
 
-function batchOf(of: {
-  readonly number: bigint;
-  readonly sequence: number;
-  readonly together: number;
-}): Uint8Array {
-  const { number: client, sequence, together } = of;
-  const batch = Array.from({ length: together }, (_, index) => ({
-    key: keyOf(sequence * together + index),
-    value,
-    lease: 0n,
-  }));
+function batchOf(of: Batches & { readonly number: bigint; readonly sequence: number }): Uint8Array {
+  const { number: client, sequence, together, isNew } = of;
+  const batch = Array.from({ length: together }, (_, index) =>
+    isNew ? newPut() : (knownPuts[(sequence * together + index) % keysCount] ?? putOf(0)),
+  );
   return framed(etcd.bulkBatchWire.encode({ client, sequence: BigInt(sequence), puts: batch }));
 }

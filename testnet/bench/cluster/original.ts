@@ -1,6 +1,6 @@
 /** etcd itself, as its users run it: every write is synced. */
-import { spawn, type ChildProcess } from "node:child_process";
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { spawn, spawnSync, type ChildProcess } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { Client } from "./client.ts";
 import type { Side } from "./side.ts";
 
-const program = fileURLToPath(new URL("../../tools/.bin/etcd", import.meta.url));
+const built = fileURLToPath(new URL("../../tools/.bin/etcd", import.meta.url));
 const attemptsMax = 300;
 const pauseMs = 100;
 
@@ -18,21 +18,39 @@ interface Member {
   readonly peerUrl: string;
 }
 
+export interface Original {
+  readonly program: string;
+  readonly version: string;
+}
+
+/** The one that the tests build, and the one on the PATH, such as Debian's: each version once. */
+export function findOriginals(): readonly Original[] {
+  const programs = new Map<string, string>();
+  for (const program of [built, "etcd"]) {
+    const { status, stdout } = spawnSync(program, ["--version"], { encoding: "utf8" });
+    const version = status === 0 ? /etcd Version: (\S+)/.exec(stdout)?.[1] : undefined;
+    if (version !== undefined) programs.set(version, program);
+  }
+  if (programs.size === 0) {
+    throw new Error("etcd is missing: install it, or run testnet/tools/install-programs.sh");
+  }
+  return Array.from(programs, ([version, program]) => ({ program, version }));
+}
+
 /** Takes two ports for each member, from the given one on. */
 export async function startOriginal(options: {
+  readonly program: string;
   readonly basePort: number;
   readonly members: number;
 }): Promise<Side> {
-  if (!existsSync(program)) {
-    throw new Error("etcd is missing: run testnet/tools/install-programs.sh, which builds it");
-  }
+  const { program } = options;
   const home = mkdtempSync(join(tmpdir(), "pyralog-bench-etcd-"));
   const members = Array.from({ length: options.members }, (_, index): Member => {
     const port = options.basePort + 2 * index;
     const [clientUrl, peerUrl] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${port + 1}`];
     return { name: `m${index}`, clientUrl, peerUrl };
   });
-  const children = members.map((member) => startMember(member, { members, home }));
+  const children = members.map((member) => startMember(member, { program, members, home }));
   const stop = async (): Promise<void> => {
     await Promise.all(children.map(end));
     rmSync(home, { recursive: true, force: true });
@@ -52,7 +70,11 @@ export async function startOriginal(options: {
 
 function startMember(
   { name, clientUrl, peerUrl }: Member,
-  { members, home }: { readonly members: readonly Member[]; readonly home: string },
+  {
+    program,
+    members,
+    home,
+  }: { readonly program: string; readonly members: readonly Member[]; readonly home: string },
 ): ChildProcess {
   const options = {
     name,
