@@ -8,7 +8,6 @@ import { ClusterError, type ClusterErrorCode } from "#cluster";
 import type { Clock, Entropy, Log, Timers } from "#ports";
 import {
   messageType,
-  none,
   RawNode,
   RaftError,
   type ConfChange,
@@ -52,13 +51,16 @@ export interface GroupParts {
   readonly failed: (error: unknown) => void;
 }
 
-interface Proposal {
+interface Write {
   readonly id: number;
   readonly bytes: Uint8Array;
 }
 
+type Proposal = Write | ConfChange;
+
 const noRequest = etcd.internalRaftRequestWire.empty();
 const { messageBytes, inflightMessagesMax, uncommittedBytesMax } = clusterLimits;
+const perMessage = { bytesOf: ({ bytes }: Write): number => bytes.length, bytesMax: messageBytes };
 /** A leader sends these while its own disk still works (Ongaro's dissertation, section 10.2.1). */
 const early: ReadonlySet<number> = new Set([
   messageType.append,
@@ -73,16 +75,15 @@ export class Group {
   readonly #proposals: Proposals;
   readonly #reads: ReadRounds;
   /** Those that came since the last `ready`: they share their messages and the answers to them. */
-  readonly #gathered: Proposal[] = [];
+  #gathered: Proposal[] = [];
   /** Proposals that no leader has taken yet. */
-  readonly #unsent: { readonly ids: readonly number[]; readonly propose: () => void }[] = [];
+  readonly #unsent: Proposal[] = [];
   #awaited: {
     readonly isSo: (status: Status) => boolean;
     readonly resolve: () => void;
   }[] = [];
   #working: Promise<void> | undefined;
   #isClosed = false;
-  #term = 0;
 
   constructor(parts: GroupParts) {
     this.#parts = parts;
@@ -104,7 +105,7 @@ export class Group {
 
   /** Orders the request through the log; resolves with what applying it here gave. */
   propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
-    return this.#propose(request, (proposal) => this.#tell(() => this.#gathered.push(proposal)));
+    return this.#propose(request, (write) => this.#offer(write));
   }
 
   /**
@@ -122,7 +123,7 @@ export class Group {
 
   #propose(
     request: Partial<etcd.InternalRaftRequest>,
-    offer: (proposal: Proposal) => void,
+    offer: (write: Write) => void,
   ): Promise<Answer> {
     const waiting = this.#proposals.add();
     if (waiting === undefined)
@@ -140,7 +141,7 @@ export class Group {
     if (waiting === undefined)
       return Promise.resolve(refused(new ClusterError("REQUESTS_TOO_MANY")));
     const { id, answer } = waiting;
-    this.#offer([id], () => this.#raft.proposeConfChange({ ...change, id }));
+    this.#offer({ ...change, id });
     return answer;
   }
 
@@ -203,6 +204,7 @@ export class Group {
       return !isSo(status);
     });
     this.#proposals.expire();
+    this.#offerAgain();
     this.#reads.tick();
     this.#tell(() => this.#raft.tick());
   }
@@ -220,20 +222,30 @@ export class Group {
     await this.#working;
   }
 
+  /** Proposes with the next `ready`, or as soon as a leader takes it. */
+  #offer(proposal: Proposal): void {
+    this.#tell(() => this.#gathered.push(proposal));
+  }
+
   #offerGathered(): void {
-    const portions = inPortions(this.#gathered.splice(0), {
-      bytesOf: ({ bytes }) => bytes.length,
-      bytesMax: messageBytes,
-    });
-    for (const portion of portions) {
+    const writes: Write[] = [];
+    for (const proposal of this.#gathered.splice(0)) {
+      if ("bytes" in proposal) writes.push(proposal);
+      else if (!this.#offerOnce([proposal.id], () => this.#raft.proposeConfChange(proposal))) {
+        this.#unsent.push(proposal);
+      }
+    }
+    for (const portion of inPortions(writes, perMessage)) {
       const ids = portion.map(({ id }) => id);
-      this.#offer(ids, () => this.#raft.proposeAll(portion.map(({ bytes }) => bytes)));
+      const propose = (): void => this.#raft.proposeAll(portion.map(({ bytes }) => bytes));
+      if (!this.#offerOnce(ids, propose)) for (const write of portion) this.#unsent.push(write);
     }
   }
 
-  /** Proposes now, or as soon as somebody leads. */
-  #offer(ids: readonly number[], propose: () => void): void {
-    if (!this.#offerOnce(ids, propose)) this.#unsent.push({ ids, propose });
+  /** What nobody waits for any more is dropped: written much later, it would undo newer writes. */
+  #offerAgain(): void {
+    const waiting = this.#unsent.splice(0).filter(({ id }) => this.#proposals.isWaiting(id));
+    this.#gathered = [...waiting, ...this.#gathered];
   }
 
   /** False where nobody takes it now. */
@@ -242,7 +254,8 @@ export class Group {
     this.#tell(() => {
       try {
         propose();
-        for (const id of ids) this.#proposals.sent(id, this.#term);
+        const { term } = this.status.hardState;
+        for (const id of ids) this.#proposals.sent(id, term);
       } catch (error) {
         if (!(error instanceof RaftError) || error.code !== "PROPOSAL_DROPPED") throw error;
         isTaken = false;
@@ -296,13 +309,12 @@ export class Group {
     this.#raft.advance(ready);
     this.#reads.applied(this.#parts.appliedIndex());
     this.#parts.applied();
-    if (ready.softState !== undefined) this.#ledAnew();
+    if (ready.softState !== undefined) this.#offerAgain();
   }
 
   /** Writes what the log has to hold. The promise of its sync, where something hangs on that. */
   #keep({ hardState, snapshot: start, entries, mustSync }: Ready): Promise<void> | undefined {
     const { raftLog, number } = this.#parts;
-    this.#term = hardState?.term ?? this.#term;
     if (hardState !== undefined || start !== undefined || entries.length > 0) {
       raftLog.append(number, { hardState, start, entries });
     }
@@ -334,11 +346,6 @@ export class Group {
       preVote: true,
       stepDownOnRemoval: true,
     });
-  }
-
-  #ledAnew(): void {
-    if (this.status.lead === none) return;
-    for (const { ids, propose } of this.#unsent.splice(0)) this.#offer(ids, propose);
   }
 
   #ask(context: Uint8Array): void {

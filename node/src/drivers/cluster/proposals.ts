@@ -43,6 +43,10 @@ export class Proposals {
     return { id, answer };
   }
 
+  isWaiting(id: number): boolean {
+    return this.#waiting.has(id);
+  }
+
   /** The leader of that term has it, or will get it. */
   sent(id: number, term: number): void {
     const waiting = this.#waiting.get(id);

@@ -50,6 +50,19 @@ describe("a cluster", () => {
     assert.deepEqual(cluster.failures, []);
   });
 
+  it("does not write later what no leader took before it was given up", async () => {
+    const cluster = new ACluster({ size: 3 });
+    await cluster.world.finish(async () => {
+      await cluster.start("m0");
+      assert.equal(await put(cluster.member("m0"), ["colour", "stale"]), "TIMEOUT");
+      const waiting = put(cluster.member("m0"), ["size", "large"]);
+      await cluster.start("m1");
+      assert.equal(typeof (await waiting), "object");
+      assert.equal(await get(cluster.member("m1"), "colour"), undefined);
+    });
+    assert.deepEqual(cluster.failures, []);
+  });
+
   for (const [count, bytes] of [
     [20, 1_500_000],
     [45, 600_000],
