@@ -63,6 +63,7 @@ export class KeyValueMachine {
   readonly #keyspace: Keyspace;
   #appliedIndex = 0;
   #isSaving = false;
+  #successor: KeyValueMachine | undefined;
 
   constructor({ committed }: MachineOptions) {
     this.#versions = new Versions(committed);
@@ -122,6 +123,7 @@ export class KeyValueMachine {
    * here: whoever watches there goes on here, where it was.
    */
   succeed(before: KeyValueMachine): void {
+    before.#successor = this;
     this.#watches = before.#watches;
     this.#watches.follow(this.#versions);
   }
@@ -164,9 +166,16 @@ export class KeyValueMachine {
     return this.#watches.watch(request, wake);
   }
 
-  /** Long work: whoever runs it gives the event loop back between its steps. */
-  hashKv(revision: bigint): Work<Result<KvHash, ClusterError>> {
-    return hashVersions(this.#versions, revision);
+  /** @yields between the steps of long work, for whoever runs it to give the event loop back */
+  *hashKv(revision: bigint): Work<Result<KvHash, ClusterError>> {
+    const work = hashVersions(this.#versions, revision);
+    // The engine drops the entries of a machine whose place another has taken.
+    while (this.#successor === undefined) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      yield;
+    }
+    return yield* this.#successor.hashKv(revision);
   }
 
   /** What the quota counts: all versions, with those that the next checkpoint removes. */

@@ -15,8 +15,7 @@ const steps = fc.array(
   { minLength: 10, maxLength: 30 },
 );
 
-function hashOf({ machine }: Cluster) {
-  const work = machine.hashKv(0n);
+function hashOf({ machine }: Cluster, work = machine.hashKv(0n)) {
   let step = work.next();
   while (step.done !== true) step = work.next();
   assert.equal(step.value.kind, "ok");
@@ -83,6 +82,20 @@ describe("versions", () => {
     });
     fc.assert(property, { numRuns: 20 });
   }).timeout(30_000);
+
+  it("are hashed anew where another member's state comes meanwhile", () => {
+    const [behind, ahead] = [new Model(), new Model()];
+    for (const model of [behind, ahead]) {
+      model.cluster.do("leaseGrant", aGrant(lease));
+      for (let batch = 0; batch < 50; batch++) model.write({ first: 0, count: 49, bytes: 100 });
+      if (model === ahead) model.compact();
+      model.cluster.save();
+    }
+    const work = behind.cluster.machine.hashKv(0n);
+    assert.equal(work.next().done, false);
+    behind.cluster.takeSnapshot(ahead.cluster);
+    assert.equal(hashOf(behind.cluster, work), hashOf(ahead.cluster));
+  });
 
   it("leave no block in the engine once all in it are compacted away", () => {
     const model = new Model();
