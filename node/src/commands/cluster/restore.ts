@@ -33,6 +33,10 @@ export interface RestoreOptions {
 /** Behind the file's other bytes stands their SHA-256, as etcd has it. */
 const hashBytes = 32;
 
+const epochUnknown =
+  "the replaced data could not be read: if it came from a restore, ids can repeat unless " +
+  "--min-id-epoch is as that restore printed it\n";
+
 /**
  * @throws CommandError `BACKUP_UNUSABLE`, `DATA_PRESENT`, `HOME_IN_USE`, `ENGINE_OUTSIDE`,
  * `EPOCH_INVALID`, with nothing changed
@@ -45,7 +49,8 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   const epochAsked = epochFromText(options.minIdEpoch ?? "1");
   const size = await verifiedSize(file);
   const place = join(homePaths(home).data, "cluster");
-  const idEpochMin = Math.max(epochAsked, (await replacedEpoch(place, options)) + 1);
+  const epochBefore = await replacedEpoch(place, options);
+  const idEpochMin = Math.max(epochAsked, (epochBefore ?? 0) + 1);
   const [unfinished, replaced] = [`${place}.new`, `${place}.old`];
   rmSync(unfinished, { recursive: true, force: true });
   const table = await openTable(join(unfinished, "data.db"));
@@ -65,6 +70,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   return (
     `${home} holds the data of ${file}, as the only member of a new cluster; ` +
     "start it, and let others join with `pyralogd cluster member add`\n" +
+    (epochBefore === undefined ? epochUnknown : "") +
     textFromEpoch(epoch)
   );
 }
@@ -115,8 +121,11 @@ async function verifiedSize(file: string): Promise<number> {
   throw unusable(file, "it is damaged or cut off, as its checksum tells");
 }
 
-/** Of the ids of the data that is there, if that may go. Zero where none can be read. */
-async function replacedEpoch(place: string, { home, replace }: RestoreOptions): Promise<number> {
+/** Of the ids of the data that is there, if that may go. Nothing where it cannot be read. */
+async function replacedEpoch(
+  place: string,
+  { home, replace }: RestoreOptions,
+): Promise<number | undefined> {
   if (!existsSync(place) || readdirSync(place).length === 0) return 0;
   if (replace !== true) {
     throw new CommandError({
@@ -135,7 +144,7 @@ async function replacedEpoch(place: string, { home, replace }: RestoreOptions): 
     }
   } catch (error) {
     // What is damaged may be replaced.
-    if (!(error instanceof PortError) || error.code !== "LOCKED") return 0;
+    if (!(error instanceof PortError) || error.code !== "LOCKED") return undefined;
     throw new CommandError({
       code: "HOME_IN_USE",
       message: `the node of ${home} runs; stop it first`,
