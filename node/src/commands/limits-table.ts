@@ -23,7 +23,7 @@ import {
 import { driverLimits } from "#drivers";
 import { ethereumLimits } from "#ethereum";
 import { etcdLimits } from "#etcd";
-import { wireLimitsDefault, type WireLimits } from "#io";
+import { memberWireLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#rpc";
 import { storageLimits } from "#storage";
@@ -57,6 +57,7 @@ const defaults = {
   genesis: consensusParamsDefault,
   "node/ports": { messageBytesMax },
   "node/io": wireLimitsDefault,
+  "node/io, between members": memberWireLimits,
   "node/drivers": driverLimits,
   "node/storage": storageLimits,
   "node/rpc": rpcLimits,

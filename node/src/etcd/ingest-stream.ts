@@ -36,7 +36,7 @@ async function write({
   const outcome = await propose().catch(async (error: unknown) => {
     const isEarly = error instanceof ClusterError && error.code === "BULK_BATCH_MISSING";
     if (!isEarly || before === undefined) throw error;
-    // On its way to the leader a small batch can overtake a large one.
+    // The one before may have waited: for held keys, for a leader, or in another partition.
     await before;
     return await propose();
   });

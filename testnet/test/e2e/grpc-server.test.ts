@@ -16,6 +16,7 @@ import {
 
 const key = bytesFromText("key");
 const [put, range] = ["/etcdserverpb.KV/Put", "/etcdserverpb.KV/Range"];
+const ingest = "/pyralog.cluster.v1.Bulk/Ingest";
 const mebibyte = 1024 * 1024;
 
 describe("the data API's listener", () => {
@@ -105,6 +106,36 @@ describe("the data API's listener", () => {
     }
     assert.ok(reads.count < 10, `${reads.count} times something was read for it`);
     stream.close();
+  });
+
+  it("lets bulk streams wait while the cluster is slow, and refuses none", async () => {
+    const propose = backend.propose.bind(backend);
+    const gate = Promise.withResolvers<void>();
+    backend.propose = (request) => gate.promise.then(() => propose(request));
+    const puts = [{ key, value: new Uint8Array(mebibyte), lease: 0n }];
+    const batch = framed(etcd.bulkBatchWire.encode({ client: 1n, sequence: 1n, puts }));
+    client.close();
+    client = new GrpcClient(`http://127.0.0.1:${server.address.port}`, { maxSessionMemory: 1024 });
+    const ends = Array.from({ length: 6 }, () => {
+      const stream = client.open(ingest);
+      for (let count = 0; count < 20; count++) stream.write(batch);
+      return endOf(stream.end());
+    });
+    setTimeout(gate.resolve, 1_000);
+    for (const { status, messages } of await Promise.all(ends)) {
+      assert.deepEqual([status, messages.length], [0, 20]);
+    }
+  }).timeout(30_000);
+
+  it("gives a wide window to eight connections that bring data in bulk, and to no more", async () => {
+    const url = `http://127.0.0.1:${server.address.port}`;
+    const others = Array.from({ length: 9 }, () => new GrpcClient(url));
+    for (const other of others) assert.equal((await endOf(other.open(ingest).end())).status, 0);
+    const wide = others.filter(
+      ({ session }) => session.remoteSettings.initialWindowSize === mebibyte,
+    );
+    for (const other of others) other.close();
+    assert.equal(wide.length, 8);
   });
 
   it("ends its calls when it stops, and takes no new ones", async () => {

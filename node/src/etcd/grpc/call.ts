@@ -21,6 +21,8 @@ export interface CallOptions {
   /** Of all calls together. */
   readonly requests: Budget;
   readonly replies: Budget;
+  /** The connections that have the wide window. */
+  readonly widened: Set<object>;
   /** Of the certificate that the client showed, if any was asked for. */
   readonly commonName: string | undefined;
 }
@@ -29,8 +31,6 @@ const responseHeaders: OutgoingHttpHeaders = {
   ":status": 200,
   "content-type": "application/grpc",
 };
-
-const widened = new WeakSet<object>();
 
 export class GrpcCall {
   readonly commonName: string | undefined;
@@ -94,8 +94,11 @@ export class GrpcCall {
   /** Lets the client send more without waiting, in fewer frames: for calls that bring much. */
   widen(): void {
     const { session } = this.#stream;
+    const { widened } = this.#options;
     if (session === undefined || widened.has(session)) return;
+    if (widened.size >= limits.wideConnectionsMax) return;
     widened.add(session);
+    session.once("close", () => widened.delete(session));
     const bytes = limits.wideWindowBytes;
     session.settings({ initialWindowSize: bytes, maxFrameSize: bytes });
     session.setLocalWindowSize(bytes);
@@ -223,8 +226,11 @@ export class GrpcCall {
       this.fail(error);
       return;
     }
-    if (this.#queue.length >= limits.messagesQueuedMax) this.#stream.pause();
-    if (this.#queue.length > 0) this.#wake?.();
+    if (this.#queue.length === 0) return;
+    const isFull =
+      this.#queue.length >= limits.messagesQueuedMax || this.#unreadBytes >= limits.queuedBytesMax;
+    if (isFull) this.#stream.pause();
+    this.#wake?.();
   }
 
   #taken(message: Uint8Array): void {

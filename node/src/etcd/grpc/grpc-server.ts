@@ -42,6 +42,7 @@ export class GrpcServer {
   readonly #options: GrpcServerOptions;
   readonly #server: Http2Server;
   readonly #sessions = new Set<ServerHttp2Session>();
+  readonly #widened = new Set<object>();
   readonly #calls = new Set<GrpcCall>();
   readonly #requests = new Budget(limits.requestBytesInFlightMax);
   readonly #replies = new Budget(limits.replyBytesInFlightMax);
@@ -108,6 +109,7 @@ export class GrpcServer {
       messageBytesMax: this.#options.messageBytesMax,
       requests: this.#requests,
       replies: this.#replies,
+      widened: this.#widened,
       commonName: commonNameOf(stream),
     });
     this.#calls.add(call);

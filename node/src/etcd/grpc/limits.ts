@@ -9,8 +9,11 @@ export const grpcLimits = {
   windowBytes: 65_535,
   /** The same on a connection that has brought data in bulk. */
   wideWindowBytes: 1024 * 1024,
+  /** Each of their calls may hold a window unread, so they are few. Others keep the default. */
+  wideConnectionsMax: 8,
   /** Messages of one call that came and are not taken yet, before it is read no further. */
   messagesQueuedMax: 16,
+  queuedBytesMax: 256 * 1024,
   /** Bytes of requests that are not taken yet, of all calls together. */
   requestBytesInFlightMax: 64 * 1024 * 1024,
   /** Bytes of answers that clients have not taken yet, of all calls together. */
