@@ -4,24 +4,27 @@
  * and in a batch hardly more than one for each proof.
  */
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { bytesFromHex } from "@pyralog/chain/base";
+import { hexFromBytes } from "@pyralog/chain/base";
+import { loadPairHash } from "@pyralog/circuits/curve";
 import {
   addressOf,
   assetOfCoin,
+  bytesFromField,
   keysFromSecret,
-  openReceived,
   sealOutput,
 } from "@pyralog/circuits/notes";
 import { prepareProvingKey } from "@pyralog/circuits/prover";
 import { createVerifier, type ProofToCheck } from "@pyralog/circuits/verifier";
 import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
 import { nodeArguments, nodeEnvironment } from "../../bin/launch.js";
+import { emptyScan, scanOn } from "../../wallet-cli/src/commands/shield/scan.ts";
 import { measureCpuMicros, median, type Figure } from "./measure.ts";
 import { measureAdmission } from "./shield/admission.ts";
+import { keptProofs } from "./shield/kept-proofs.ts";
+import { reportPayments } from "./shield/payments.ts";
 import { goalBeside, signatureMicros } from "./shield/signature-micros.ts";
 
 type Report = (figure: Figure) => void;
@@ -36,22 +39,18 @@ export async function run(report: Report): Promise<void> {
   const { verificationKey } = await prepareProvingKey({ folder: keysFolder });
   await reportProof(report);
   await reportChecks(report, verificationKey);
-  await reportAdmission(report);
+  await reportCheckMemory(report, verificationKey);
+  await reportAdmission(report, verificationKey);
   await reportScan(report);
+  await reportPayments(report);
 }
 
 async function reportProof(report: Report): Promise<void> {
-  const entry = fileURLToPath(new URL("./shield/proving-process.ts", import.meta.url));
   const used: { readonly cpuMicros: number; readonly memoryKib: number }[] = [];
   const signatures: number[] = [];
-  // As the wallet's own processes are started.
-  const argv = [...nodeArguments(), entry, keysFolder];
   for (let round = 0; round < rounds; round++) {
     signatures.push(signatureMicros());
-    const { stdout } = await promisify(execFile)(process.execPath, argv, {
-      env: nodeEnvironment(),
-    });
-    used.push(JSON.parse(stdout));
+    used.push(JSON.parse(await outputOf("proving-process", [keysFolder])));
   }
   signatures.push(signatureMicros());
   report({
@@ -70,14 +69,7 @@ async function reportProof(report: Report): Promise<void> {
 
 async function reportChecks(report: Report, key: string): Promise<void> {
   const verifier = await createVerifier();
-  const proofs = keptProofs().map(({ inputs, proof }): ProofToCheck => ({
-    key,
-    inputs: inputs.map(BigInt),
-    proof: bytesFromHex(proof),
-  }));
-  const batch = Array.from({ length: batchLength }, () => proofs)
-    .flat()
-    .slice(0, batchLength);
+  const batch = keptProofs(key, batchLength);
   const signatures: number[] = [];
   const millis = async (checked: readonly ProofToCheck[]): Promise<number> => {
     const measured: number[] = [];
@@ -103,13 +95,24 @@ async function reportChecks(report: Report, key: string): Promise<void> {
   });
 }
 
-function keptProofs(): readonly { readonly inputs: readonly string[]; readonly proof: string }[] {
-  const file = new URL("../../circuits/test/prover/proofs.json", import.meta.url);
-  return JSON.parse(readFileSync(file, "utf8"));
+async function reportCheckMemory(report: Report, key: string): Promise<void> {
+  for (const count of [1, batchLength]) {
+    const memoryKib = Number(await outputOf("checking-process", [key, String(count)]));
+    const figure = `memory of a process that checks ${count} at once`;
+    report({ figure, value: (memoryKib * 1024) / 1e6, unit: "MB" });
+  }
 }
 
-async function reportAdmission(report: Report): Promise<void> {
-  const [{ proof } = { proof: "" }] = keptProofs();
+/** Started as the wallet's and the node's own processes are. */
+async function outputOf(program: string, args: readonly string[]): Promise<string> {
+  const entry = fileURLToPath(new URL(`./shield/${program}.ts`, import.meta.url));
+  const argv = [...nodeArguments(), entry, ...args];
+  const { stdout } = await promisify(execFile)(process.execPath, argv, { env: nodeEnvironment() });
+  return stdout;
+}
+
+async function reportAdmission(report: Report, key: string): Promise<void> {
+  const [proof = ""] = keptProofs(key, 1).map((kept) => hexFromBytes(kept.proof));
   const { quietCpuMicros, busyCpuMicros, ratio } = await measureAdmission(proof);
   const unit = "µs CPU";
   report({ figure: "public payment let in", value: quietCpuMicros, unit });
@@ -122,7 +125,7 @@ async function reportAdmission(report: Report): Promise<void> {
   });
 }
 
-/** Nearly all outputs that a wallet reads are for others. */
+/** Nearly all outputs that a wallet reads are for others. It tries each, and builds the tree. */
 async function reportScan(report: Report): Promise<void> {
   const cipher = await loadNoteCipher();
   const [reader, receiver] = [1, 2].map((byte) => keysFromSecret(new Uint8Array(32).fill(byte)));
@@ -138,13 +141,22 @@ async function reportScan(report: Report): Promise<void> {
     },
     { outgoingKey: receiver.outgoingKey, cipher },
   );
-  const micros = measureCpuMicros(
-    () => openReceived(output, { key: reader, cipher, asset: assetOfCoin }),
-    { rounds: 7, count: 2000 },
-  );
+  const stored = { ...output, commitment: bytesFromField(output.commitment) };
+  const [outputs, nullifiers] = [
+    [stored, stored],
+    [stored.commitment, stored.commitment],
+  ];
+  const transfers = Array.from({ length: 200 }, () => ({
+    index: 0n,
+    height: 1n,
+    nullifiers,
+    outputs,
+  }));
+  const page = { transfers, reader: { key: reader, cipher }, hash: await loadPairHash() };
+  const micros = measureCpuMicros(() => scanOn(emptyScan, page), { rounds: 7, count: 5 });
   report({
     figure: "outputs of others scanned",
-    value: 1e6 / micros,
+    value: (1e6 * transfers.length * outputs.length) / micros,
     unit: "/s CPU",
     compared: "target ≥ 5000",
   });

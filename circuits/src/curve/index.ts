@@ -1,2 +1,3 @@
-/** What makes BN254 quicker than ffjavascript has it: for those who prove, and those who check. */
+/** What makes BN254 quicker than ffjavascript has it: for those who prove, check or scan. */
+export { loadPairHash } from "./pair-hash.ts";
 export { quickenFields } from "./quicken-fields.ts";

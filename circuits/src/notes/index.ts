@@ -68,5 +68,6 @@ export {
   rootOfPath,
   treeDepth,
   type Frontier,
+  type PairHash,
 } from "./tree.ts";
 export * as shieldedWires from "#wires";

@@ -3,7 +3,15 @@
  * is completed while leaves come in, so no node ever learns which note is about to be spent.
  */
 import { defined } from "@pyralog/chain/base";
-import { appendLeaves, edgeOf, emptyNode, treeDepth, type Frontier, type NodeRow } from "./tree.ts";
+import {
+  appendLeaves,
+  edgeOf,
+  emptyNode,
+  treeDepth,
+  type Frontier,
+  type NodeRow,
+  type PairHash,
+} from "./tree.ts";
 
 /** A note's neighbours by height; nothing where one is not full yet. */
 export interface KeptPath {
@@ -19,7 +27,11 @@ export interface OwnPaths {
 /** `own` are positions among the new leaves whose ways are kept from now on. */
 export function appendWithPaths(
   { frontier, kept }: OwnPaths,
-  added: { readonly leaves: readonly bigint[]; readonly own: readonly bigint[] },
+  added: {
+    readonly leaves: readonly bigint[];
+    readonly own: readonly bigint[];
+    readonly hash?: PairHash | undefined;
+  },
 ): OwnPaths {
   const paths = [...kept, ...added.own.map((position) => ({ position, neighbours: [] }))].map(
     ({ position, neighbours }) => ({ position, neighbours: [...neighbours] }),
@@ -31,7 +43,7 @@ export function appendWithPaths(
       neighbours[row.height] ??= node;
     }
   };
-  return { frontier: appendLeaves({ frontier, leaves: added.leaves }, see), kept: paths };
+  return { frontier: appendLeaves({ frontier, ...added }, see), kept: paths };
 }
 
 /** What a proof names: the neighbours on the way to the root of `frontier`. */

@@ -23,6 +23,9 @@ export const emptyFrontier: Frontier = { size: 0n, nodes: [] };
 export const emptyRoot =
   21443572485391568159800782191812935835534334817699172242223315142338162256601n;
 
+/** Poseidon of two numbers, by whatever means. */
+export type PairHash = (left: bigint, right: bigint) => bigint;
+
 /** A row of neighbouring nodes at one height, from the place `first` on. */
 export interface NodeRow {
   readonly height: number;
@@ -35,7 +38,15 @@ export interface NodeRow {
  * subtrees that this completes, leaves first, with the neighbour that one of them waited for.
  */
 export function appendLeaves(
-  { frontier, leaves }: { readonly frontier: Frontier; readonly leaves: readonly bigint[] },
+  {
+    frontier,
+    leaves,
+    hash = hashNodes,
+  }: {
+    readonly frontier: Frontier;
+    readonly leaves: readonly bigint[];
+    readonly hash?: PairHash | undefined;
+  },
   see: (row: NodeRow) => void = () => {},
 ): Frontier {
   const size = frontier.size + BigInt(leaves.length);
@@ -50,7 +61,7 @@ export function appendLeaves(
     see({ height, first: isOdd ? place - 1n : place, nodes: whole });
     const last = whole.length % 2 === 1 ? whole.at(-1) : undefined;
     if (last !== undefined) nodes.push(last);
-    row = parentsOf(whole);
+    row = parentsOf(whole, hash);
   }
   return { size, nodes };
 }
@@ -120,10 +131,10 @@ function onesOf(size: bigint): number {
   return size.toString(2).replaceAll("0", "").length;
 }
 
-function parentsOf(row: readonly bigint[]): readonly bigint[] {
+function parentsOf(row: readonly bigint[], hash: PairHash): readonly bigint[] {
   const parents: bigint[] = [];
   for (let at = 0; at + 1 < row.length; at += 2) {
-    parents.push(hashNodes(row[at] ?? 0n, row[at + 1] ?? 0n));
+    parents.push(hash(row[at] ?? 0n, row[at + 1] ?? 0n));
   }
   return parents;
 }

@@ -10,6 +10,7 @@ import {
   type NoteCipher,
   type Output,
   type OwnPaths,
+  type PairHash,
   type SentNote,
   type shieldedWires,
   type ViewingKey,
@@ -62,7 +63,12 @@ export function scanOn(
   {
     transfers,
     reader,
-  }: { readonly transfers: readonly shieldedWires.StoredTransfer[]; readonly reader: Reader },
+    hash,
+  }: {
+    readonly transfers: readonly shieldedWires.StoredTransfer[];
+    readonly reader: Reader;
+    readonly hash?: PairHash | undefined;
+  },
 ): Scan {
   const leaves: bigint[] = [];
   const notes: KnownNote[] = [];
@@ -83,7 +89,7 @@ export function scanOn(
     return spentAt === undefined ? note : { ...note, spentAt };
   });
   const own = notes.map(({ position }) => position);
-  const { frontier, kept } = appendWithPaths(scan.paths, { leaves, own });
+  const { frontier, kept } = appendWithPaths(scan.paths, { leaves, own, hash });
   const unspent = new Set(unspentIn(all).map(({ position }) => position));
   return {
     transfers: scan.transfers + BigInt(transfers.length),

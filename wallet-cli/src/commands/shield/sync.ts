@@ -1,5 +1,6 @@
 /** Reads what is new in the pool, page by page, and shows how far it is. */
 import { fromBigEndian } from "@pyralog/chain/base";
+import { loadPairHash } from "@pyralog/circuits/curve";
 import { rootOf, type shieldedWires } from "@pyralog/circuits/notes";
 import { ClientError, fetchPool, fetchTransfers } from "#client";
 import { CommandError } from "../command-error.ts";
@@ -8,6 +9,8 @@ import { emptyScan, scanOn, type Reader, type Scan } from "./scan.ts";
 import { ScanFile } from "./scan-file.ts";
 
 const pageTransfers = 200;
+/** From so many on, the quick hash saves more time than loading it takes. */
+const quickTransfersMin = 2_000n;
 const sayEveryMs = 2_000;
 const saveEveryMs = 10_000;
 
@@ -65,6 +68,7 @@ async function readAll(
 ): Promise<Scan> {
   const { file, reader, from } = work;
   const end = work.pool.anchorTransfers;
+  const hash = end - from.transfers < quickTransfersMin ? undefined : await loadPairHash();
   const began = performance.now();
   let [scan, said, saved] = [from, began, began];
   while (scan.transfers < end) {
@@ -77,7 +81,7 @@ async function readAll(
     if (page.length === 0 || page.length > limit || !isNext) {
       throw malformed("the node leaves out private transfers");
     }
-    scan = scanOn(scan, { transfers: page, reader });
+    scan = scanOn(scan, { transfers: page, reader, hash });
     const now = performance.now();
     if (now - said > sayEveryMs) {
       said = now;

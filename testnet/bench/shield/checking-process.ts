@@ -1,0 +1,9 @@
+/** Checks so many proofs at once, and tells the most memory that this process had, in KiB. */
+import { createVerifier } from "@pyralog/circuits/verifier";
+import { keptProofs } from "./kept-proofs.ts";
+
+const [key = "", count = ""] = process.argv.slice(2);
+const verifier = await createVerifier();
+const verdicts = await verifier.check(keptProofs(key, Number(count)));
+if (verdicts.includes(false)) throw new Error("a proof that holds was refused");
+process.stdout.write(`${process.resourceUsage().maxRSS}\n`, () => process.exit(0));
