@@ -7,6 +7,7 @@ import {
   bigEndian,
   bytesFromText,
   concatBytes,
+  equalBytes,
   fromBigEndian,
   textFromBytes,
 } from "@pyralog/chain/base";
@@ -107,7 +108,7 @@ export function openSent(
   return openWithSecret(output, { ...by, to, ephemeralSecret: told.slice(0, keyBytes) });
 }
 
-/** What the sender of one output can show others. */
+/** What the sender of one output can show others. Nothing where `to` cannot open it. */
 export function openWithSecret(
   output: Output,
   by: Pick<SentNote, "to" | "ephemeralSecret"> & {
@@ -118,6 +119,8 @@ export function openWithSecret(
   if (output.ciphertext.length !== ciphertextBytes) return undefined;
   const { cipher, to, ephemeralSecret } = by;
   const ephemeral = output.ciphertext.subarray(0, keyBytes);
+  // The receiver agrees with the key in the ciphertext, and cannot open what another secret sealed.
+  if (!equalBytes(cipher.publicKeyOf(ephemeralSecret), ephemeral)) return undefined;
   const other = to.encryptionKey;
   const shared = receiverKey({ cipher, secret: ephemeralSecret, other, ephemeral });
   if (shared === undefined) return undefined;

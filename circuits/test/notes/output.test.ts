@@ -34,6 +34,23 @@ const alice = keysFromSecret(new Uint8Array(32).fill(1));
 const bob = keysFromSecret(new Uint8Array(32).fill(2));
 const carol = keysFromSecret(new Uint8Array(32).fill(3));
 
+/** Every spelling of the points of order 2, 4 and 8, on Curve25519 and on its twist. */
+const lowOrderKeys = [
+  "00".repeat(32),
+  `01${"00".repeat(31)}`,
+  "e0eb7a7c3b41b8ae1656e3faf19fc46ada098deb9c32b1fd866205165f49b800",
+  "5f9c95bca3508c24b1d0b1559c83ef5b04445cc4581c8e86d8224eddd09f1157",
+  // p - 1, p and p + 1
+  ...["ec", "ed", "ee"].map((lowest) => `${lowest}${"ff".repeat(30)}7f`),
+]
+  .map(bytesFromHex)
+  .flatMap((key) => [key, withTopBit(key)]);
+
+/** The same point: X25519 ignores this bit (RFC 7748 §5). */
+function withTopBit(key: Uint8Array): Uint8Array {
+  return key.map((byte, index) => (index === 31 ? byte | 0x80 : byte));
+}
+
 describe("encrypted notes", () => {
   let cipher: NoteCipher;
   let portable: NoteCipher;
@@ -149,6 +166,50 @@ describe("encrypted notes", () => {
     assert.equal(checkReceipt(receipt, { output: aPayment(), cipher, asset }), undefined);
     const others = { ...receipt, to: addressOf(carol, cipher) };
     assert.equal(checkReceipt(others, { output, cipher, asset }), undefined);
+  });
+
+  it("open for the receiver whenever a receipt confirms them, whatever the sender wrote", () => {
+    const [to, by] = [addressOf(bob, cipher), { cipher, asset }];
+    const secrets = [4, 5].map((byte) => new Uint8Array(32).fill(byte));
+    const keys = secrets.map((secret) => cipher.publicKeyOf(secret));
+    const { owner, encryptionKey } = addressOf(carol, cipher);
+    const receivers = [to, { ...to, owner }, { ...to, encryptionKey }];
+    const outputs = [...keys, ...keys.map(withTopBit), ...lowOrderKeys].flatMap((written) =>
+      secrets.flatMap((ephemeralSecret) =>
+        receivers.map((receiver) =>
+          aPayment({ to: receiver, ephemeralSecret }, { ...cipher, publicKeyOf: () => written }),
+        ),
+      ),
+    );
+    let confirmed = 0;
+    for (const output of outputs) {
+      const received = openReceived(output, { ...by, key: bob });
+      for (const ephemeralSecret of secrets) {
+        const shown = checkReceipt({ position: 0n, to, ephemeralSecret }, { ...by, output });
+        if (shown === undefined) continue;
+        assert.deepEqual(shown, { ...received, to, ephemeralSecret });
+        confirmed++;
+      }
+    }
+    assert.equal(confirmed, secrets.length, "each secret made one honest payment");
+  });
+
+  it("refuse every key of low order, in an address, a ciphertext and a receipt", () => {
+    const ephemeralSecret = new Uint8Array(32).fill(4);
+    for (const each of [cipher, portable]) {
+      const by = { cipher: each, asset };
+      // With such a key every secret comes to zero, so anybody could read the note.
+      const careless = { ...each, agree: () => new Uint8Array(32) };
+      for (const key of lowOrderKeys) {
+        const to = { owner: bob.owner, encryptionKey: key };
+        assert.throws(() => aPayment({ to }, each), { code: "SHIELDED_ADDRESS_INVALID" });
+        const readable = aPayment({}, { ...careless, publicKeyOf: () => key });
+        assert.equal(openReceived(readable, { ...by, key: bob }), undefined);
+        const output = aPayment({ to, ephemeralSecret }, careless);
+        const receipt = { position: 0n, to, ephemeralSecret };
+        assert.equal(checkReceipt(receipt, { ...by, output }), undefined);
+      }
+    }
   });
 });
 
