@@ -27,12 +27,7 @@ import {
 import { readParams, writeParams } from "./params.ts";
 import { requireProofKey } from "./proof-key.ts";
 import { shieldedRefusals } from "./refusals.ts";
-import {
-  depositResponseWire,
-  transferResponseWire,
-  updateParamsResponseWire,
-  updateParamsWire,
-} from "./wire.ts";
+import { depositResponseWire, transferResponseWire, updateParamsResponseWire } from "./wire.ts";
 
 export interface ShieldedServices {
   readonly coins: CoinKeeper;
@@ -111,7 +106,7 @@ function transfer(services: ShieldedServices): MessageType {
 
 const updateParams: MessageType = defineMessage({
   module: "shielded",
-  wire: updateParamsWire,
+  wire: shieldedWires.updateParamsWire,
   response: updateParamsResponseWire,
   parse: parseUpdateParams,
   signers: ({ authority }) => [authority],

@@ -3,9 +3,9 @@ import type { MessageValue } from "@pyralog/chain/codec";
 import { amountFromText, TxError, type Addresses } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
 import { ciphertextBytes, fieldFromBytes, type shieldedWires } from "#notes";
+import type { Params } from "#wires";
 import { checkParams } from "./params.ts";
 import { shieldedRefusals } from "./refusals.ts";
-import type { Params } from "./wire.ts";
 
 type DepositMessage = MessageValue<typeof shieldedWires.depositWire>;
 type TransferMessage = MessageValue<typeof shieldedWires.transferWire>;

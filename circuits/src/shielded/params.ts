@@ -2,9 +2,9 @@
 import { defined } from "@pyralog/chain/base";
 import { TxError, type GenesisNode, type Store } from "@pyralog/chain/execution";
 import type { JsonObject } from "@pyralog/chain/types";
+import { paramsWire, type Params } from "#wires";
 import { shieldedRefusals } from "./refusals.ts";
 import { paramsKey } from "./state-keys.ts";
-import { paramsWire, type Params } from "./wire.ts";
 
 interface Range {
   /** In genesis. */

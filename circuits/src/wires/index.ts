@@ -2,6 +2,7 @@
 import {
   bytes,
   byteStrings,
+  embedded,
   int64,
   message,
   repeated,
@@ -35,6 +36,19 @@ export const transferWire = message(name("MsgTransfer"), {
   nullifiers: byteStrings(5),
   outputs: repeated(6, outputWire),
   proof: bytes(7),
+});
+
+export const paramsWire = message(name("Params"), {
+  /** What a proof costs, and so the gas limit of each private transaction: they all look alike. */
+  gas: uint64(1),
+  /** For how long after a newer one a root may still be named. */
+  anchorSeconds: uint64(2),
+});
+export type Params = MessageValue<typeof paramsWire>;
+
+export const updateParamsWire = message(name("MsgUpdateParams"), {
+  authority: string(1),
+  params: embedded(2, paramsWire),
 });
 
 /** What every accepted message has left on the chain. */

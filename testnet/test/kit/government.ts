@@ -10,6 +10,7 @@ import {
 } from "@pyralog/chain/execution";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { createAuthModule, createConsensusModule } from "@pyralog/chain/modules";
+import { createShieldedModule } from "@pyralog/circuits/shielded";
 import { createBankModule, createCoinKeeper } from "@pyralog/governance/bank";
 import { accountKeeper } from "@pyralog/chain/modules";
 
@@ -24,6 +25,11 @@ const types: readonly MessageType[] = [
     accounts: accountKeeper,
     coins: createCoinKeeper(accountKeeper),
     isBlocked: () => false,
+  }).messages,
+  ...createShieldedModule({
+    coins: createCoinKeeper(accountKeeper),
+    isBlocked: () => false,
+    isSendEnabled: () => true,
   }).messages,
 ];
 

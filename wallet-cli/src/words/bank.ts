@@ -3,6 +3,7 @@ import {
   msgBurnWire,
   msgMultiSendWire,
   msgSendWire,
+  msgSetSendEnabledWire,
 } from "@pyralog/chain/codec";
 import { coinsText, sentence, type Sentence } from "./sentence.ts";
 
@@ -18,4 +19,5 @@ export const bankSentences: readonly Sentence[] = [
   ),
   sentence(msgBurnWire, ({ amount }, speaker) => `burns ${coinsText(amount, speaker)} for good`),
   sentence(bankMsgUpdateParamsWire, () => "changes which coins may be sent"),
+  sentence(msgSetSendEnabledWire, () => "changes for single coins whether they may be sent"),
 ];

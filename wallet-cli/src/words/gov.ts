@@ -1,5 +1,5 @@
 import { upgradeWires } from "@pyralog/chain/modules";
-import { consensusMsgUpdateParamsWire } from "@pyralog/chain/codec";
+import { authMsgUpdateParamsWire, consensusMsgUpdateParamsWire } from "@pyralog/chain/codec";
 import { govWires } from "@pyralog/governance/gov";
 import { membershipWires } from "@pyralog/governance/membership";
 import { mintWires } from "@pyralog/governance/mint";
@@ -43,6 +43,7 @@ export const govSentences: readonly Sentence[] = [
   sentence(govWires.cancelWire, ({ proposalId }) => `takes back proposal ${proposalId}`),
   sentence(govWires.updateParamsWire, () => "changes how people vote"),
   sentence(mintWires.updateParamsWire, () => "changes how fast the supply grows"),
+  sentence(authMsgUpdateParamsWire, () => "changes the limits and the gas of transactions"),
   sentence(consensusMsgUpdateParamsWire, () => "changes the parameters of consensus"),
   sentence(
     upgradeWires.softwareUpgradeWire,

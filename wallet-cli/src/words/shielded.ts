@@ -1,7 +1,7 @@
 import * as shieldedWires from "@pyralog/circuits/wires";
 import { sentence, type Sentence } from "./sentence.ts";
 
-const { depositWire, transferWire } = shieldedWires;
+const { depositWire, transferWire, updateParamsWire } = shieldedWires;
 /** The one coin that is in the pool. */
 const denom = "apyr";
 
@@ -17,4 +17,5 @@ export const shieldedSentences: readonly Sentence[] = [
       : `takes ${speaker.amount({ denom, amount: BigInt(amount) })} out of the shielded pool ` +
         `for ${receiver}`,
   ),
+  sentence(updateParamsWire, () => "changes the parameters of the shielded pool"),
 ];

@@ -154,6 +154,15 @@ describe("pyralog gov and cluster", function () {
     }
   });
 
+  it("proposes other parameters for the shielded pool", async () => {
+    const params = { gas: "4000000", anchor_seconds: "600" };
+    const messages = [{ "@type": "/pyralog.shielded.v1.MsgUpdateParams", params }];
+    const said = await sign("alice", proposing({ title: "Gas", summary: "More.", messages }));
+    const [, id = ""] = /It is proposal (\d+)/.exec(said) ?? [];
+    const shown = await show((context) => showProposal(context, id));
+    assert.match(shown, /changes the parameters of the shielded pool/);
+  });
+
   it("lets an operator tell what it runs, and shows who is there", async () => {
     const facts = { name: "alices", region: "eu", endpoints: "a:1,b:2", version: "1" };
     const said = await sign("alice", (context) => joinNetwork(context, facts));
