@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { alice, bob, carol, coins, funds, stranger } from "@pyralog/testnet/kit";
+import { createHeight } from "@pyralog/chain/types";
+import { genesisAppState } from "@pyralog/node/app";
+import { alice, bob, carol, coins, funds, genesisParts, stranger } from "@pyralog/testnet/kit";
 import { fee, gas, nobody, once, other, PooledChain } from "./a-pool.ts";
 
 const amount = 5n * 10n ** 18n;
@@ -59,6 +61,48 @@ describe("the shielded pool", () => {
     const before = first.balance;
     assert.equal(pool.block(merged)[0]?.code, 0);
     assert.equal(first.balance, before - fee);
+  });
+
+  it("lets each of two notes with one commitment be spent, once", () => {
+    const pool = aPool();
+    const [first, second] = pool.purses;
+    const twin = { owner: second.owner, amount: (amount - fee) / 2n, blinding: 7n };
+    const move = { sender: nobody, fee };
+    const split = { ...first.join(move, first.notes), outputs: [twin, twin] as const };
+    assert.equal(pool.block(once(first.transferOf(split, move)))[0]?.code, 0);
+    const out = { ...move, leaves: twin.amount - fee, receiver: stranger };
+    const txs = [...second.notes, ...second.notes].map((note) =>
+      once(second.transfer(out, [note])),
+    );
+    const codes = txs.map((tx) => pool.block(tx)[0]?.code);
+    assert.deepEqual(codes, [0, 0, 4, 4]);
+    assert.equal(pool.chain.balance(stranger), amount - 3n * fee);
+    assert.equal(pool.pool().balance, "0");
+  });
+
+  it("begins on an old chain at the height of its upgrade, and not before", () => {
+    const { upgrade: _, ...appState } = genesisAppState(genesisParts());
+    const upgrades = [
+      { name: "governance", height: createHeight(2n) },
+      { name: "shielded", height: createHeight(4n) },
+    ];
+    const pool = new PooledChain({ appState, node: { upgrades } });
+    const { chain } = pool;
+    const [first, second] = pool.purses;
+    while (chain.height < 2n) chain.block();
+    const deposit = pool.deposited(first.deposit({ enters: amount, sender: alice }));
+    assert.match(chain.block(deposit)[0]?.log ?? "", /unable to resolve type URL/);
+    assert.throws(() => pool.pool(), /unknown query/);
+    chain.block();
+    assert.equal(pool.block(deposit)[0]?.code, 0);
+    const pays = { owner: second.owner, amount: fee + 7n };
+    assert.equal(pool.block(once(first.transfer({ sender: nobody, fee, pays })))[0]?.code, 0);
+    const withdrawal = once(
+      second.transfer({ sender: nobody, fee, leaves: 7n, receiver: stranger }),
+    );
+    assert.equal(pool.block(withdrawal)[0]?.code, 0);
+    assert.equal(chain.balance(stranger), 7n);
+    assert.equal(pool.pool().balance, String(amount - 2n * fee - 7n));
   });
 
   it("forgets a root a day after a newer one came", () => {
