@@ -11,6 +11,7 @@ import {
   fieldOrder,
   nullifierOf,
   ownerOf,
+  rootOfPath,
   spendPublicOf,
 } from "@pyralog/circuits/notes";
 
@@ -43,6 +44,17 @@ describe("notes", () => {
     const spent = { nullifyingKey: 7n, commitment: 9n, position: 0n };
     assert.equal(nullifierOf(spent), poseidon3([7n, 9n, 0n]));
     assert.notEqual(nullifierOf(spent), nullifierOf({ ...spent, position: 1n }));
+  });
+
+  it("hash the same numbers, filled with zeros, differently as node, leaf and nullifier", () => {
+    const hashes = [
+      rootOfPath({ leaf: 1n, position: 0n, path: [70n] }),
+      commitmentOf({ asset: 1n, amount: 70n, owner: 0n, blinding: 0n }),
+      commitmentOf({ asset: 0n, amount: 0n, owner: 1n, blinding: 70n }),
+      nullifierOf({ nullifyingKey: 1n, commitment: 70n, position: 0n }),
+      nullifierOf({ nullifyingKey: 0n, commitment: 1n, position: 70n }),
+    ];
+    assert.equal(new Set(hashes).size, hashes.length);
   });
 
   it("have one spelling for each number of the field, and none for others", () => {

@@ -3,9 +3,12 @@ import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { before, describe, it } from "mocha";
 import {
+  commitmentOf,
   faultOf,
   fieldOrder,
+  ownerOf,
   publicInputsOf,
+  rootOfPath,
   treeDepth,
   type JoinSplit,
 } from "@pyralog/circuits/notes";
@@ -83,6 +86,37 @@ describe("the circuit", function () {
         assert.equal(calculator.witnessOf({ ...inputs, [name]: changed }), undefined, name);
       }
     }
+  });
+
+  it("takes no inner node for a leaf", () => {
+    const split = aJoinSplit();
+    const { asset, inputs } = split;
+    const [first, second] = inputs;
+    const leaf = commitmentOf({ ...first, asset, owner: ownerOf(split) });
+    const node = rootOfPath({ leaf, position: 0n, path: first.path.slice(0, 1) });
+    // As a new commitment, the node would bring in two notes that nobody paid for.
+    const [, change] = publicInputsOf(split).slice(7);
+    assert.equal(
+      calculator.witnessOf({ ...inputOf(split), commitments: [node, change] }),
+      undefined,
+    );
+
+    // Even from a tree that had it as a leaf, the notes beneath it could not be spent.
+    const anchor = rootOfPath({ leaf: node, position: 0n, path: emptyPath });
+    const beneath = (above: readonly bigint[]): JoinSplit => ({
+      ...split,
+      anchor,
+      inputs: [
+        { ...first, path: [...first.path.slice(0, 1), ...above] },
+        { ...second, path: [...second.path.slice(0, 1), ...above] },
+      ],
+    });
+    const deeper = beneath(emptyPath);
+    assert.equal(rootOfPath({ leaf, ...deeper.inputs[0] }), anchor);
+    assert.match(faultOf(deeper) ?? "", /no place in a tree of this depth/);
+    const cut = beneath(emptyPath.slice(0, -1));
+    assert.match(faultOf(cut) ?? "", /not under the anchor/);
+    assert.equal(calculator.witnessOf(inputOf(cut)), undefined);
   });
 
   it("agrees with the same statement in plain code, on random values", () => {
