@@ -116,6 +116,16 @@ export class FakePool implements Rpc {
     return this.chain.call(method, params);
   }
 
+  /** A block with this transfer, unchecked. */
+  append({ nullifiers, outputs }: Pick<Said, "nullifiers" | "outputs">): void {
+    this.chain.height += 1n;
+    const index = BigInt(this.transfers.length);
+    this.transfers.push({ index, height: this.chain.height, nullifiers, outputs });
+    const leaves = outputs.map(({ commitment }) => fromBigEndian(commitment));
+    this.#frontier = appendLeaves({ frontier: this.#frontier, leaves });
+    this.#roots.add(rootOf(this.#frontier));
+  }
+
   #answer(method: string, data: Uint8Array): Uint8Array {
     this.asked.push(method);
     const total = BigInt(this.transfers.length);
@@ -145,13 +155,7 @@ export class FakePool implements Rpc {
     if (fault !== undefined) return { code: 2, data: "", hash, ...fault };
     this.sent.push(tx);
     for (const nullifier of said.nullifiers) this.#spent.add(hexFromBytes(nullifier));
-    this.chain.height += 1n;
-    const index = BigInt(this.transfers.length);
-    const { nullifiers, outputs } = said;
-    this.transfers.push({ index, height: this.chain.height, nullifiers, outputs });
-    const leaves = outputs.map(({ commitment }) => fromBigEndian(commitment));
-    this.#frontier = appendLeaves({ frontier: this.#frontier, leaves });
-    this.#roots.add(rootOf(this.#frontier));
+    this.append(said);
     this.balance += said.enters - said.leaves - said.fee;
     if (said.enters > 0n) this.#pay(said.sender, -said.enters);
     if (said.leaves > 0n) this.#pay(said.receiver, said.leaves);

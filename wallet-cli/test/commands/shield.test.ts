@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { mock } from "node:test";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
@@ -63,6 +64,12 @@ describe("pyralog shield", function () {
   };
   const notesOf = async (): Promise<string> =>
     (await run((context) => listNotes(context, undefined))).out;
+  /** What a scan says where each page of three transfers takes so long. */
+  const saidAt = async (pageMs: number, from: string): Promise<string> => {
+    const clock = mock.method(performance, "now", () => pool.asked.length * pageMs);
+    const synced = run((context) => syncShielded(context, undefined), { from });
+    return (await synced.finally(() => clock.mock.restore())).error;
+  };
 
   it("pays in, privately, and out to an address that holds nothing; all adds up", async () => {
     const { error } = await run((context) => depositShielded(context, "10pyr"));
@@ -143,6 +150,18 @@ describe("pyralog shield", function () {
     assert.equal(await balanceOf("alice"), pyr - 3n * fee);
   });
 
+  it("counts a commitment that comes twice as two notes, and spends each", async () => {
+    await deposit("1pyr");
+    const { outputs } = pool.transfers[0] ?? assert.fail("it was deposited");
+    pool.append({ outputs, nullifiers: [1, 2].map((byte) => new Uint8Array(32).fill(byte)) });
+    for (const held of [2n * pyr, pyr]) {
+      assert.equal(await balanceOf("alice"), held);
+      await run((context) => withdrawShielded(context, { amount: `${pyr - fee}apyr`, to: bob }));
+    }
+    assert.equal(await balanceOf("alice"), 0n);
+    assert.equal(wallet.chain.balance(bob), 2n * (pyr - fee));
+  });
+
   it("finds notes and payments again from the keys alone, and from a damaged file", async () => {
     await deposit("5pyr");
     const to = await addressOf("bob");
@@ -173,6 +192,12 @@ describe("pyralog shield", function () {
     const { out } = await run((context) => syncShielded(context, undefined));
     assert.deepEqual(pool.asked, ["Pool"]);
     assert.deepEqual(JSON.parse(out), { transfers: 1, height: 8 });
+  });
+
+  it("says the height and the time left while a scan is slow, and else nothing", async () => {
+    for (const amount of ["1pyr", "2pyr", "3pyr", "4pyr"]) await deposit(amount);
+    assert.match(await saidAt(12_000, "bob"), /^Read up to height 10; about 4 s left\.$/m);
+    assert.doesNotMatch(await saidAt(100, "alice"), /s left/);
   });
 
   it("gives an auditor a key that sees all of one person, and nothing of others", async () => {
