@@ -34,6 +34,7 @@ interface Arguments {
   readonly faultyMs?: number;
   readonly withoutKinds?: readonly FaultKind[];
   readonly without?: readonly number[];
+  readonly shields?: boolean;
   readonly cluster: boolean;
   readonly across: boolean;
   readonly splits?: number;
@@ -86,6 +87,7 @@ const command = new Command("npm run sim --")
   .option("--faulty-ms <ms>", "how long faults come in each cycle", atLeastOne)
   .option("--without-kinds <names>", "leave out classes of faults", kindsFrom)
   .option("--without <numbers>", "leave out single faults", numbersFrom)
+  .option("--shields", "people pay in private, whatever the seed draws")
   .option("--cluster", "run one cluster's members instead, and check all they answer", false)
   .option("--across", "run several clusters that pay one another through a chain", false)
   .option("--splits <n>", "with --cluster: so often keys get a partition of their own", whole)

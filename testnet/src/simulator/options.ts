@@ -111,8 +111,9 @@ export function drawOptions(seed: number, fixed: FixedOptions = {}): SeedOptions
   };
 }
 
-function needsStake(faults: readonly FaultKind[], { contracts = false }: FixedOptions): boolean {
-  return contracts || faults.some(isMembership);
+function needsStake(faults: readonly FaultKind[], fixed: FixedOptions): boolean {
+  const { contracts = false, shields = false } = fixed;
+  return contracts || shields || faults.some(isMembership);
 }
 
 function drawFaults(prng: Prng, isStaked: boolean): readonly FaultKind[] {

@@ -70,5 +70,6 @@ function replayOf(options: SeedOptions): string {
   return [
     `npm run sim -- --seed ${options.seed}`,
     ...told.map(([flag, value]) => `${flag} ${value}`),
+    ...(options.shields && !drawn.shields ? ["--shields"] : []),
   ].join(" ");
 }

@@ -14,5 +14,11 @@ describe("a shielded pool on simulated validators", function () {
     for (const deed of deeds) assert.ok(result.shielded.has(deed), `nobody did a ${deed}`);
     // Of two payments with one note a pool lets one in, and of forgeries none.
     assert.equal(result.shielded.get("forgery"), undefined);
+    assert.match(describeFailure(result), /npm run sim -- --seed 15 .*--shields/);
+  });
+
+  it("can be asked of a seed whose chain would not have all modules", () => {
+    assert.equal(drawOptions(1).stakes, false);
+    assert.equal(drawOptions(1, { shields: true }).stakes, true);
   });
 });
