@@ -135,7 +135,7 @@ export const clusterBugs: readonly PlantedBug[] = [
         replace: "return 0n;",
       },
     ],
-    harness: { kind: "cluster", fixed: { faults: ["pause", "isolation"] } },
+    harness: { kind: "cluster", fixed: { faults: ["pause", "isolation"], renewsLate: true } },
     fires: ["LINEARIZABILITY"],
     seedsMax: 20,
   },

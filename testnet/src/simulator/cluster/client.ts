@@ -61,6 +61,7 @@ export class Client {
   readonly #prng: Prng;
   readonly #name: number;
   readonly #hasLeases: boolean;
+  readonly #renewsLate: boolean;
   #values = 0;
   #lease: HeldLease | undefined;
 
@@ -71,11 +72,13 @@ export class Client {
     readonly seed: number;
     /** Where transactions across clusters hold a key, it may outlive its lease. */
     readonly leases?: boolean;
+    readonly renewsLate?: boolean;
   }) {
     this.#cluster = parts.cluster;
     this.#recorder = parts.recorder;
     this.#name = parts.name;
     this.#hasLeases = parts.leases ?? true;
+    this.#renewsLate = parts.renewsLate ?? false;
     this.#prng = createPrng(parts.seed);
   }
 
@@ -140,6 +143,18 @@ export class Client {
     const answer = await this.#ask(member, { work });
     if (answer === undefined) return;
     this.#lease = { id, group: this.#group(), safeUntilMs: safeFrom(beganMs) };
+    if (this.#renewsLate) await this.#renewLate(member, this.#lease);
+  }
+
+  /** About when the lease ends, which chance seldom hits: its keys must fit the answer. */
+  async #renewLate(member: string, lease: HeldLease): Promise<void> {
+    // After a renewal it ends between two of the leader's looks at its leases.
+    await this.#renew(member, lease);
+    await this.#cluster.sleep(leaseSeconds * 1000 - pauseMsMax / 2);
+    await this.put(member, lease.group);
+    await this.#cluster.sleep(this.#prng.below(pauseMsMax));
+    await this.#renew(member, lease);
+    await this.read(member, lease.group);
   }
 
   async #renew(member: string, lease: HeldLease): Promise<void> {

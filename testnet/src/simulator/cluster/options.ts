@@ -31,6 +31,8 @@ export interface ClusterSeedOptions {
   readonly compactEveryMs: number;
   /** How often keys are given a partition of their own. */
   readonly splits: number;
+  /** Whether clients renew each lease about when it ends. */
+  readonly renewsLate: boolean;
 }
 
 export const splitsMax = 4;
@@ -55,6 +57,7 @@ export function drawClusterOptions(
     checkpointEntries: 20 + prng.below(100),
     compactEveryMs: 2_000 + prng.below(10_000),
     splits: prng.chance(1, 3) ? 1 + prng.below(splitsMax) : 0,
+    renewsLate: prng.chance(1, 8),
     ...fixed,
   };
 }

@@ -71,7 +71,14 @@ class ClusterRun {
     const seedOf = (index: number): number => options.seed * 1_000 + index;
     this.#clients = Array.from(
       { length: options.clients },
-      (_, name) => new Client({ cluster, recorder, name: name + 1, seed: seedOf(name) }),
+      (_, name) =>
+        new Client({
+          cluster,
+          recorder,
+          name: name + 1,
+          seed: seedOf(name),
+          renewsLate: options.renewsLate,
+        }),
     );
     this.#watchers = ["", "", ...groups].map(
       (prefix, index) =>
