@@ -2,7 +2,7 @@ import { statfsSync } from "node:fs";
 import { NetworkError } from "./network-error.ts";
 
 /** What a node's tables and logs reserve while it runs, and give back when it ends. */
-const nodeBytes = 128 * 1024 * 1024;
+const nodeBytes = 192 * 1024 * 1024;
 
 /** Whether so many nodes, none of which runs, would have no room. */
 export function isDiskFull(home: string, nodes: number): boolean {
