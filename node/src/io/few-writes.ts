@@ -51,7 +51,7 @@ export function createMuxer(settings: YamuxMuxerInit): CreateMuxer {
 }
 
 function gathering(connection: Connection): Connection {
-  const gatherer = new FrameGatherer<Parameters<Connection["send"]>[0]>({
+  const gatherer = new FrameGatherer({
     get writableNeedsDrain() {
       return connection.writableNeedsDrain;
     },

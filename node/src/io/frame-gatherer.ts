@@ -13,17 +13,14 @@ export interface Chunk {
   subarray(): Uint8Array;
 }
 
-export interface FrameSink<Frame extends Chunk = Uint8Array> {
+export interface FrameSink {
   readonly writableNeedsDrain: boolean;
-  send(bytes: Frame | Uint8Array): boolean;
+  send(bytes: Uint8Array): boolean;
   abort(error: Error): void;
 }
 
 /** What fits one frame of noise, whose length takes two bytes and counts a tag of 16. */
 export const gatheredBytesMax = 65_535 - 16;
-
-/** So long a frame leaves little room for others, and goes as it is, without a copy. */
-const aloneBytesMin = 56 * 1024;
 
 /**
  * Held back for a stream until it is so much: half of the window that every stream begins with, so
@@ -37,35 +34,28 @@ const creditedMax = 64;
 const headerBytes = 12;
 const windowUpdate = 1;
 
-export class FrameGatherer<Frame extends Chunk = Uint8Array> {
-  readonly #sink: FrameSink<Frame>;
+export class FrameGatherer {
+  readonly #sink: FrameSink;
   #frames: Uint8Array[] = [];
   #bytes = 0;
   #isFlushing = false;
   /** By stream: what the other end may send more, and was not told yet. */
   readonly #credits = new Map<number, number>();
 
-  constructor(sink: FrameSink<Frame>) {
+  constructor(sink: FrameSink) {
     this.#sink = sink;
   }
 
   /** One whole frame. False where the connection is full, until it has drained. */
-  send(chunk: Frame): boolean {
-    if (chunk.byteLength < aloneBytesMin) this.#gather(chunk.subarray());
-    else {
-      this.#flush();
-      this.#sink.send(chunk);
-    }
-    return !this.#sink.writableNeedsDrain;
-  }
-
-  #gather(frame: Uint8Array): void {
+  send(chunk: Chunk): boolean {
+    const frame = chunk.subarray();
     const header = new DataView(frame.buffer, frame.byteOffset, headerBytes);
     const isPlain = header.getUint16(2) === 0 && header.getUint32(4) !== 0;
     if (isPlain && header.getUint8(1) === windowUpdate) this.#credit(frame, header);
     else this.#add(frame);
     // A frame that opens, ends or asks something goes at once: nothing may follow it.
     if (!isPlain) this.#flush();
+    return !this.#sink.writableNeedsDrain;
   }
 
   #credit(frame: Uint8Array, header: DataView): void {
