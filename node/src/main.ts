@@ -104,12 +104,8 @@ const memberVerbs = [
   ["remove", " <member>", "let a member go"],
 ] as const;
 for (const [verb, argument, about] of memberVerbs) {
-  const command = member
-    .command(verb + argument)
+  const command = atDataPort(member.command(verb + argument))
     .description(about)
-    .option("--endpoint <address>", "where the data is served (default: the home's)")
-    .option("--user <name>", "as whom to ask a cluster that has users")
-    .option("--password-file <file>", "the user's password is its first line")
     .option("--json", "all members as one JSON object");
   command.action(async () => {
     const own = command.opts<ClusterOptions>();
@@ -124,12 +120,8 @@ const partitionVerbs = [
   ["move-leader", " <partition> <member>", "let another member lead a partition"],
 ] as const;
 for (const [verb, named, about] of partitionVerbs) {
-  const command = partition
-    .command(verb + named)
+  const command = atDataPort(partition.command(verb + named))
     .description(about)
-    .option("--endpoint <address>", "where the data is served (default: the home's)")
-    .option("--user <name>", "as whom to ask a cluster that has users")
-    .option("--password-file <file>", "the user's password is its first line")
     .option("--json", "all partitions as one JSON object");
   command.action(async () => {
     const own = command.opts<ClusterOptions>();
@@ -155,6 +147,17 @@ try {
 } catch (error) {
   process.stderr.write(`${linesFrom(error).join("\n")}\n`);
   process.exitCode = 1;
+}
+
+/** The flags of every command that talks to a data port, as in `pyralog` and `etcdctl`. */
+function atDataPort(command: Command): Command {
+  return command
+    .option("--endpoint <address>", "where the data is served (default: the home's)")
+    .option("--cacert <file>", "verify the server with this CA (default: the home's certificate)")
+    .option("--cert <file>", "present this client certificate (default: the home's)")
+    .option("--key <file>", "the private key of --cert")
+    .option("--user <name>", "as whom to ask a cluster that has users")
+    .option("--password-file <file>", "the user's password is its first line");
 }
 
 function home(): string {

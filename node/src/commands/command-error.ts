@@ -14,6 +14,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `CLUSTER_UNREACHABLE`: nothing answers where the node should serve its cluster's data.
  * - `CLUSTER_REFUSED`: the cluster does not do what it was asked.
  * - `PASSWORD_MISSING`: a user of the cluster was named, but no file with the password.
+ * - `TLS_UNUSABLE`: the TLS flags contradict each other, or their files cannot be used.
  * - `ENGINE_OUTSIDE`: an etcd elsewhere keeps the cluster's data, and has commands of its own.
  * - `MEMBER_UNKNOWN`: no member, or no new one, is named so.
  * - `PARTITION_UNKNOWN`: no partition has that number.
@@ -35,6 +36,7 @@ export type CommandErrorCode =
   | "CLUSTER_UNREACHABLE"
   | "CLUSTER_REFUSED"
   | "PASSWORD_MISSING"
+  | "TLS_UNUSABLE"
   | "ENGINE_OUTSIDE"
   | "MEMBER_UNKNOWN"
   | "PARTITION_UNKNOWN"

@@ -1,6 +1,6 @@
 import type { Command } from "commander";
-import type { DataPlace } from "#commands";
-import { run, textOf, textsIn } from "./run.ts";
+import { atPlace, placeIn } from "./data-place.ts";
+import { givenIn, run, textOf, textsIn } from "./run.ts";
 
 const prefix = ["--prefix", "all keys that begin so"] as const;
 
@@ -32,32 +32,6 @@ export function defineData(data: Command): void {
         return commands.watchRecords(context, keys);
       }),
     );
-}
-
-type Value = Parameters<typeof textOf>[0];
-
-function givenIn(value: Value): string | undefined {
-  return value === undefined ? undefined : textOf(value);
-}
-
-/** Where the data is, and what opens it; files and user as `etcdctl` calls them. */
-function atPlace(command: Command): Command {
-  return command
-    .option("--endpoint <host:port>", "the cluster (default: the local network's c0)")
-    .option("--cacert <file>", "who signed the certificate of an https:// endpoint")
-    .option("--cert <file>", "the certificate to show there")
-    .option("--key <file>", "the key of that certificate")
-    .option("--user <name>", "a user of the cluster; the password is asked for");
-}
-
-function placeIn(own: Readonly<Record<string, Value>>): DataPlace {
-  return {
-    endpoint: givenIn(own["endpoint"]),
-    caFile: givenIn(own["cacert"]),
-    certFile: givenIn(own["cert"]),
-    keyFile: givenIn(own["key"]),
-    user: givenIn(own["user"]),
-  };
 }
 
 const acrossHelp = `

@@ -1,56 +1,32 @@
 import type { Command } from "commander";
-import { run, textOf } from "./run.ts";
-
-const endpoint = [
-  "--endpoint <host:port>",
-  "your cluster (default: the local network's c0)",
-] as const;
+import { atPlace, placeIn } from "./data-place.ts";
+import { run } from "./run.ts";
 
 export function defineGrants(cluster: Command): void {
-  cluster
-    .command("grant <account> <prefix>")
+  atPlace(cluster.command("grant <account> <prefix>"))
     .description("let an account touch your keys that begin so, in transactions across clusters")
     .option("--read", "it may read them, and not write")
-    .option(...endpoint)
     .action(
       run(({ commands, context, args: [account = "", prefix = ""], own }) =>
         commands.grantKeys(context, {
           account,
           prefix,
           isReadOnly: own["read"] === true,
-          endpoint: givenIn(own["endpoint"]),
+          ...placeIn(own),
         }),
       ),
     );
-  cluster
-    .command("revoke <account> <prefix>")
+  atPlace(cluster.command("revoke <account> <prefix>"))
     .description("take such a grant back")
-    .option(...endpoint)
     .action(
       run(({ commands, context, args: [account = "", prefix = ""], own }) =>
-        commands.revokeKeys(context, { account, prefix, endpoint: givenIn(own["endpoint"]) }),
+        commands.revokeKeys(context, { account, prefix, ...placeIn(own) }),
       ),
     );
-  cluster
-    .command("skip-blocks")
+  atPlace(cluster.command("skip-blocks"))
     .description("let your cluster go on where blocks are gone that it has not followed")
-    .option(...endpoint)
-    .action(
-      run(({ commands, context, own }) =>
-        commands.skipBlocks(context, { endpoint: givenIn(own["endpoint"]) }),
-      ),
-    );
-  cluster
-    .command("grants")
+    .action(run(({ commands, context, own }) => commands.skipBlocks(context, placeIn(own))));
+  atPlace(cluster.command("grants"))
     .description("which accounts may touch which of your keys")
-    .option(...endpoint)
-    .action(
-      run(({ commands, context, own }) =>
-        commands.listGrants(context, { endpoint: givenIn(own["endpoint"]) }),
-      ),
-    );
-}
-
-function givenIn(value: Parameters<typeof textOf>[0]): string | undefined {
-  return value === undefined ? undefined : textOf(value);
+    .action(run(({ commands, context, own }) => commands.listGrants(context, placeIn(own))));
 }

@@ -2,13 +2,15 @@
 import { Command } from "commander";
 import type * as CommandsModule from "#commands";
 
+/** The command's own options, by their names in camel case. */
+export type OwnOptions = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
+
 interface Call {
   readonly commands: typeof CommandsModule;
   readonly context: CommandsModule.Context;
   /** What stands on the command line besides options. */
   readonly args: readonly string[];
-  /** The command's own options, by their names in camel case. */
-  readonly own: Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
+  readonly own: OwnOptions;
 }
 
 export function run(
@@ -42,4 +44,8 @@ export function textsIn(value: Call["own"][string]): readonly string[] {
 
 export function textOf(value: Call["own"][string]): string {
   return typeof value === "string" ? value : "";
+}
+
+export function givenIn(value: Call["own"][string]): string | undefined {
+  return value === undefined ? undefined : textOf(value);
 }

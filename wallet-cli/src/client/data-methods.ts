@@ -6,10 +6,6 @@ export const dataMethods = {
   put: method("KV/Put", [etcd.putRequestWire, etcd.putResponseWire]),
   range: method("KV/Range", [etcd.rangeRequestWire, etcd.rangeResponseWire]),
   watch: method("Watch/Watch", [etcd.watchRequestWire, etcd.watchResponseWire]),
-  authenticate: method("Auth/Authenticate", [
-    etcd.authenticateRequestWire,
-    etcd.authenticateResponseWire,
-  ]),
   status: method("Maintenance/Status", [etcd.statusRequestWire, etcd.statusResponseWire]),
 };
 

@@ -2,7 +2,7 @@
 import type { IncomingHttpHeaders } from "node:http";
 import { connect, constants, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import type { SecureContextOptions } from "node:tls";
-import type { Message } from "@pyralog/chain/codec";
+import { etcd, type Message } from "@pyralog/chain/codec";
 import { ClientError } from "./client-error.ts";
 
 export interface Method<Request, Response> {
@@ -12,22 +12,34 @@ export interface Method<Request, Response> {
   readonly response: Message<Response>;
 }
 
+interface User {
+  readonly name: string;
+  readonly password: string;
+}
+
 const headerBytes = 5;
 const timeoutMs = 10_000;
 const { NGHTTP2_CANCEL } = constants;
+const authenticate = {
+  path: "etcdserverpb.Auth/Authenticate",
+  request: etcd.authenticateRequestWire,
+  response: etcd.authenticateResponseWire,
+};
 
 export class DataNode {
   readonly address: string;
   /** Goes along with every call, once a user is known by it. */
   token: string | undefined;
   readonly #session: ClientHttp2Session;
+  #user: User | undefined;
+  #failure: Error | undefined;
 
   /** @param address `host:port`, with `https://` before it where certificates are wanted */
   constructor(address: string, tls: SecureContextOptions = {}) {
     this.address = address;
     this.#session = connect(address.includes("://") ? address : `http://${address}`, tls);
     // Each call that is open, or comes later, meets the same failure and reports it.
-    this.#session.on("error", () => undefined);
+    this.#session.on("error", (error) => (this.#failure ??= error));
     // A call cannot give up by itself before there is a connection.
     const giveUp = setTimeout(() => this.close(), timeoutMs);
     const calm = (): void => clearTimeout(giveUp);
@@ -41,8 +53,28 @@ export class DataNode {
     });
   }
 
+  /** Later calls are made as this user, who signs in again when the token has expired. */
+  async signIn(user: User): Promise<void> {
+    this.token = undefined;
+    this.token = (await this.#callOnce(authenticate, user)).token;
+    this.#user = user;
+  }
+
   /** @throws ClientError `NODE_UNREACHABLE`, `DATA_REFUSED` */
   async call<Request, Response>(
+    method: Method<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    try {
+      return await this.#callOnce(method, request);
+    } catch (error) {
+      if (this.#user === undefined || !isTokenStale(error)) throw error;
+      await this.signIn(this.#user);
+      return await this.#callOnce(method, request);
+    }
+  }
+
+  async #callOnce<Request, Response>(
     method: Method<Request, Response>,
     request: Request,
   ): Promise<Response> {
@@ -71,6 +103,7 @@ export class DataNode {
   }
 
   #open(path: string): ClientHttp2Stream {
+    if (this.#session.destroyed || this.#session.closed) throw this.#unreachable();
     return this.#session.request({
       ":method": "POST",
       ":path": `/${path}`,
@@ -106,13 +139,34 @@ export class DataNode {
   #unreachable(cause?: unknown): ClientError {
     return new ClientError({
       code: "NODE_UNREACHABLE",
-      message:
-        `no cluster answers at ${this.address}; start a local network with ` +
-        "`npx pyralog-testnet start`, or name another address with --endpoint HOST:PORT",
+      message: `no cluster answers at ${this.address}${remedyFor(this.#failure ?? cause)}`,
       facts: { address: this.address },
       cause,
     });
   }
+}
+
+/** The server refuses such a request before it does anything, so it can be sent again. */
+function isTokenStale(error: unknown): boolean {
+  return error instanceof ClientError && /invalid auth token|auth store is old/.test(error.message);
+}
+
+function remedyFor(failure: unknown): string {
+  const code = failure instanceof Error && "code" in failure ? String(failure.code) : "";
+  if (/CERT|SSL|TLS|UNABLE_TO_/.test(code) && failure instanceof Error) {
+    const reason = "reason" in failure ? String(failure.reason) : failure.message;
+    return ` (TLS: ${reason}); check the endpoint's scheme, --cacert, --cert and --key`;
+  }
+  if (/^(?:|ERR_HTTP2_.*|ECONNRESET|EPIPE)$/.test(code)) {
+    return (
+      " (the connection ended or timed out); check that the node runs, and if it requires TLS " +
+      "pass --cacert, and --cert with --key"
+    );
+  }
+  return (
+    "; start a local network with `npx pyralog-testnet start`, or name another address with " +
+    "--endpoint HOST:PORT"
+  );
 }
 
 async function* framesIn(stream: ClientHttp2Stream): AsyncGenerator<Uint8Array> {

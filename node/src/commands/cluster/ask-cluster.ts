@@ -1,5 +1,6 @@
 /** Reaches the data API that the node of a home serves, and says what to do where that fails. */
 import { readFileSync } from "node:fs";
+import { textFromFile } from "@pyralog/chain/base";
 import {
   loadConfig,
   requireNodeHome,
@@ -9,11 +10,12 @@ import {
 } from "#config";
 import { GrpcError, signedIn, type GrpcClientOptions } from "#etcd";
 import { CommandError } from "../command-error.ts";
+import { clientTls, type TlsFlags } from "./client-tls.ts";
 import { refuseOutside } from "./refuse-outside.ts";
 
 const everywhere = /^(?:0\.0\.0\.0|::)$/;
 
-export interface ClusterAccess {
+export interface ClusterAccess extends TlsFlags {
   readonly home: string;
   /** Where the data is served, if not where the home says. */
   readonly endpoint?: string | undefined;
@@ -30,7 +32,7 @@ interface Asked extends ClusterAccess {
 
 /**
  * @throws CommandError `CLUSTER_UNREACHABLE`, `CLUSTER_REFUSED`, `PASSWORD_MISSING`,
- * `ENGINE_OUTSIDE`
+ * `ENGINE_OUTSIDE`, `TLS_UNUSABLE`
  */
 export async function askCluster<Value>(
   access: Asked,
@@ -40,7 +42,7 @@ export async function askCluster<Value>(
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
   if (endpoint === undefined) refuseOutside(config, access.instead);
-  const server = serverOf(config, endpoint);
+  const server = serverOf(config, access);
   try {
     if (name === undefined) return await work(server);
     return await work(await signedIn(server, { name, password: passwordFrom(access) }));
@@ -51,7 +53,7 @@ export async function askCluster<Value>(
 
 function passwordFrom({ passwordFile }: ClusterAccess): string {
   try {
-    const [password = ""] = readFileSync(passwordFile ?? "", "utf8").split(/\r?\n/);
+    const [password = ""] = textFromFile(readFileSync(passwordFile ?? "")).split(/\r\n|\r|\n/);
     return password;
   } catch (cause) {
     throw new CommandError({
@@ -62,10 +64,12 @@ function passwordFrom({ passwordFile }: ClusterAccess): string {
   }
 }
 
-function serverOf({ cluster }: Config, endpoint: string | undefined): GrpcClientOptions {
-  const { listen, certFile, keyFile } = cluster;
-  const named = endpoint === undefined ? undefined : tcpAddressFromText(endpoint);
-  const address = named === undefined ? listen : named.kind === "ok" ? named.value : undefined;
+function serverOf({ cluster }: Config, access: ClusterAccess): GrpcClientOptions {
+  const { endpoint } = access;
+  const [, scheme, written] = /^(?:(https?):\/\/)?(.*?)\/?$/s.exec(endpoint ?? "") ?? [];
+  const named = endpoint === undefined ? undefined : tcpAddressFromText(written ?? "");
+  const address =
+    named === undefined ? cluster.listen : named.kind === "ok" ? named.value : undefined;
   if (address === undefined) {
     throw new CommandError({
       code: "CLUSTER_UNREACHABLE",
@@ -77,11 +81,8 @@ function serverOf({ cluster }: Config, endpoint: string | undefined): GrpcClient
   }
   const host = everywhere.test(address.host) ? "127.0.0.1" : address.host;
   const place = textFromTcpAddress({ host, port: address.port });
-  if (certFile === "") return { url: `http://${place}` };
-  const [cert, key] = [readFileSync(certFile), readFileSync(keyFile)];
-  // It must be the very certificate of this home, whatever names are in it.
-  const trust = { ca: cert, allowPartialTrustChain: true, checkServerIdentity: () => undefined };
-  return { url: `https://${place}`, tls: { cert, key, ...trust } };
+  const tls = clientTls(access, { home: cluster, scheme });
+  return tls === undefined ? { url: `http://${place}` } : { url: `https://${place}`, tls };
 }
 
 function explained(
@@ -94,7 +95,8 @@ function explained(
       code: "CLUSTER_UNREACHABLE",
       message:
         `no data is served at ${server.url} (${error.message}); start the node with ` +
-        `\`pyralogd start --home ${home}\`, or name its address with --endpoint`,
+        `\`pyralogd start --home ${home}\`, name its address with --endpoint, ` +
+        "or check --cacert, --cert and --key",
       cause: error,
     });
   }

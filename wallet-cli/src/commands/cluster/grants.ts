@@ -8,14 +8,10 @@ import { grantMethods, type DataNode } from "#client";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { CommandError } from "../command-error.ts";
-import { onNode } from "../data/on-node.ts";
+import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
 import { shown } from "../data/records.ts";
 
-interface Place {
-  readonly endpoint: string | undefined;
-}
-
-interface Named extends Place {
+interface Named extends DataPlace {
   /** An address, or the name of a key. */
   readonly account: string;
   /** What the keys begin with; all begin with nothing. */
@@ -24,12 +20,14 @@ interface Named extends Place {
 
 export async function grantKeys(
   context: Context,
-  { endpoint, account, prefix, isReadOnly }: Named & { readonly isReadOnly: boolean },
+  { account, prefix, isReadOnly, ...place }: Named & { readonly isReadOnly: boolean },
 ): Promise<void> {
   const grant = { ...grantNamed(context, { account, prefix }), isReadOnly };
   const work = async (node: DataNode): Promise<unknown> => node.call(grantMethods.grant, { grant });
-  await onNode(context, { place: { endpoint }, work });
   const json = grantJson(context, grant);
+  if (isDryRun(context, `grant ${json.account} ${json.access} access to ${keysText(prefix)}`))
+    return;
+  await onNode(context, { place, work });
   context.output.answer({
     json,
     text: `${json.account} may ${json.access} ${keysText(prefix)} of this cluster`,
@@ -39,10 +37,11 @@ export async function grantKeys(
 export async function revokeKeys(context: Context, asked: Named): Promise<void> {
   const revoked = grantNamed(context, asked);
   const { address } = context.spelled(revoked.account, context.prefix);
+  if (isDryRun(context, `revoke the grant of ${address} for ${keysText(asked.prefix)}`)) return;
   const isIt = (grant: etcd.AccountGrant): boolean =>
     equalBytes(grant.account, revoked.account) && equalBytes(grant.prefix, revoked.prefix);
   await onNode(context, {
-    place: { endpoint: asked.endpoint },
+    place: asked,
     work: async (node) => {
       const { grants } = await node.call(grantMethods.list, {});
       if (!grants.some(isIt)) {
@@ -62,9 +61,9 @@ export async function revokeKeys(context: Context, asked: Named): Promise<void> 
   });
 }
 
-export async function listGrants(context: Context, { endpoint }: Place): Promise<void> {
+export async function listGrants(context: Context, place: DataPlace): Promise<void> {
   const { grants } = await onNode(context, {
-    place: { endpoint },
+    place,
     work: (node) => node.call(grantMethods.list, {}),
   });
   const listed = grants.map((grant) => grantJson(context, grant));
@@ -80,7 +79,7 @@ export async function listGrants(context: Context, { endpoint }: Place): Promise
 
 function grantNamed(
   context: Context,
-  { account, prefix }: Omit<Named, "endpoint">,
+  { account, prefix }: Pick<Named, "account" | "prefix">,
 ): Pick<etcd.AccountGrant, "account" | "prefix"> {
   const { address } = context.party(account, context.prefix);
   return { account: address, prefix: bytesFromText(prefix) };

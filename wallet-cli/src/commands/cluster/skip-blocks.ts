@@ -4,16 +4,14 @@
  */
 import { grantMethods } from "#client";
 import type { Context } from "../context.ts";
-import { onNode } from "../data/on-node.ts";
+import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
 
 const meaning =
   "What the cluster promised in transactions across clusters since its data was saved, and has " +
   "forgotten, will be missing here while other clusters have their side of it.";
 
-export async function skipBlocks(
-  context: Context,
-  place: { readonly endpoint: string | undefined },
-): Promise<void> {
+export async function skipBlocks(context: Context, place: DataPlace): Promise<void> {
+  if (isDryRun(context, "skip the blocks that are gone")) return;
   await context.prompter.confirm(`${meaning} Go on without the blocks that are gone?`);
   await onNode(context, { place, work: (node) => node.call(grantMethods.skipBlocks, {}) });
   context.output.answer({

@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
-import { ClientError, dataMethods, DataNode } from "#client";
+import { createSecureContext } from "node:tls";
+import { ClientError, DataNode } from "#client";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { findLocalNetwork } from "../local-network.ts";
@@ -23,14 +24,12 @@ export async function onNode<Value>(
   options: { readonly place: DataPlace; readonly work: (node: DataNode) => Promise<Value> },
 ): Promise<Value> {
   const { place, work } = options;
-  const { endpoint, user } = place;
-  const written = endpoint ?? findLocalNetwork(context.home)?.etcd ?? endpointDefault;
-  const node = await connect(written.split(",").map(addressFrom), place);
+  const written = place.endpoint ?? findLocalNetwork(context.home)?.etcd ?? endpointDefault;
+  const addresses = written.split(",").map((text) => addressFrom(text, place));
+  const node = await connect(addresses, place);
   try {
-    if (user !== undefined) {
-      const request = { name: user, password: await passwordOf(context, user) };
-      node.token = (await node.call(dataMethods.authenticate, request)).token;
-    }
+    const { user: name } = place;
+    if (name !== undefined) await node.signIn({ name, password: await passwordOf(context, name) });
     return await work(node);
   } catch (error) {
     throw explained(error);
@@ -39,9 +38,25 @@ export async function onNode<Value>(
   }
 }
 
-function addressFrom(text: string): string {
-  if (/^(?:https?:\/\/)?[^/@\s]+:\d{1,5}$/.test(text)) return text;
-  throw usage(`"${text}" is no address of a cluster; write one such as ${endpointDefault}`);
+/** Under `--dry-run`, answers with the change that a command would make, and returns true. */
+export function isDryRun({ options, output }: Context, change: string): boolean {
+  if (options.dryRun !== true) return false;
+  output.answer({ json: { dryRun: true }, text: `would ${change}; nothing was sent (--dry-run)` });
+  return true;
+}
+
+/** As with `etcdctl`, a TLS flag turns TLS on for an address without a scheme. */
+function addressFrom(text: string, { caFile, certFile, keyFile }: DataPlace): string {
+  const [, scheme, address] = /^(https?:\/\/)?([^/@\s]+:\d{1,5})\/?$/.exec(text.trim()) ?? [];
+  if (address === undefined || !URL.canParse(`http://${address}`)) {
+    throw usage(`"${text}" is no address of a cluster; write one such as ${endpointDefault}`);
+  }
+  if ((certFile === undefined) !== (keyFile === undefined)) {
+    throw usage("--cert and --key go together; give both or neither");
+  }
+  if ((caFile ?? certFile) === undefined) return `${scheme ?? ""}${address}`;
+  if (scheme !== "http://") return `https://${address}`;
+  throw usage(`--cacert, --cert and --key need TLS; write https://${address}`);
 }
 
 /** The first one where somebody listens. Nothing was asked before, so nothing happens twice. */
@@ -51,6 +66,11 @@ async function connect(addresses: readonly string[], place: DataPlace): Promise<
     cert: contentOf("--cert", place.certFile),
     key: contentOf("--key", place.keyFile),
   };
+  try {
+    createSecureContext(tls);
+  } catch (error) {
+    throw usage(`--cert and --key must be a certificate and its key in PEM (${String(error)})`);
+  }
   for (const address of addresses.slice(0, -1)) {
     const node = new DataNode(address, tls);
     if (await node.isThere()) return node;

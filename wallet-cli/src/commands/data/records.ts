@@ -5,7 +5,7 @@ import { dataMethods, type DataNode } from "#client";
 import type { Result } from "#render";
 import { CommandError } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "./on-node.ts";
+import { isDryRun, onNode, type DataPlace } from "./on-node.ts";
 
 interface Keys extends DataPlace {
   readonly key: string;
@@ -17,6 +17,7 @@ export async function putRecord(
   context: Context,
   { key, value, ...place }: DataPlace & { readonly key: string; readonly value: string },
 ): Promise<void> {
+  if (isDryRun(context, `store ${key}`)) return;
   const pair = { key: bytesFromText(key), value: bytesFromText(value) };
   const request = { ...etcd.putRequestWire.empty(), ...pair };
   const work = (node: DataNode): Promise<etcd.PutResponse> => node.call(dataMethods.put, request);
