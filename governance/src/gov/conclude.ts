@@ -3,6 +3,7 @@
  * and the others go on.
  */
 import type { Work } from "@pyralog/chain/base";
+import type { Any } from "@pyralog/chain/codec";
 import {
   decimalOne,
   type BlockContext,
@@ -13,6 +14,7 @@ import { timeFromWire, timeToWire } from "@pyralog/chain/types";
 import type { StakingKeeper } from "../staking/index.ts";
 import { deleteVotes } from "./cancel.ts";
 import { returnDeposits } from "./deposits.ts";
+import { requireDepositsCovered } from "./escrow.ts";
 import { readParams } from "./params.ts";
 import { dequeue, enqueue, later, requireProposal, writeProposal } from "./proposals.ts";
 import { depositQueuePrefix, fromQueueKey, proposalKey, votingQueuePrefix } from "./state-keys.ts";
@@ -25,8 +27,13 @@ export interface GovServices {
   readonly staking: StakingKeeper;
 }
 
+export interface GovSetup extends GovServices {
+  /** From version 2 on, messages can neither spend deposits nor act on their own proposal. */
+  readonly version: number;
+}
+
 /** @yields a pause */
-export function* concludeAll(context: BlockContext, services: GovServices): Work<void> {
+export function* concludeAll(context: BlockContext, services: GovSetup): Work<void> {
   for (const id of due(context, depositQueuePrefix)) {
     context.attempt(`proposal ${id}`, () => {
       expire(context, { id, services });
@@ -50,7 +57,7 @@ function due({ store, block }: Context, prefix: Uint8Array): readonly bigint[] {
 
 interface Ending {
   readonly id: bigint;
-  readonly services: GovServices;
+  readonly services: GovSetup;
 }
 
 /** Too little was put down for it. */
@@ -83,7 +90,7 @@ function* conclude(context: Context, { id, services }: Ending): Work<void> {
   deleteVotes(store, id);
   const ended = { ...proposal, finalTallyResult: tallyToMessage(tally) };
   const after = verdict.isPassed
-    ? carryOut(context, ended)
+    ? carryOut(context, { proposal: ended, setup: services })
     : { ...ended, status: proposalStatus.rejected };
   writeProposal(store, after);
   events.emit("active_proposal", {
@@ -123,14 +130,31 @@ function goOn({ store }: Context, proposal: Proposal): void {
 }
 
 /** All of the messages, or none. */
-function carryOut(context: Context, proposal: Proposal): Proposal {
+function carryOut(
+  context: Context,
+  { proposal, setup }: { readonly proposal: Proposal; readonly setup: GovSetup },
+): Proposal {
+  const passed = { ...proposal, status: proposalStatus.passed };
+  // Closed first, or its messages could vote or deposit on it after its records were removed.
+  if (setup.version >= 2) writeProposal(context.store, passed);
   const done = context.attempt(`the messages of proposal ${proposal.id}`, () => {
-    checkMessages(context, proposal.messages);
-    for (const message of proposal.messages) context.bind(message).execute(context);
+    executeMessages(context, { messages: proposal.messages, setup });
   });
   return done.kind === "ok"
-    ? { ...proposal, status: proposalStatus.passed }
+    ? passed
     : { ...proposal, status: proposalStatus.failed, failedReason: done.error.message };
+}
+
+export interface Execution {
+  readonly messages: readonly Any[];
+  readonly setup: GovSetup;
+}
+
+/** Runs messages as the governance account. @throws TxError; the caller reverts the writes. */
+export function executeMessages(context: Context, { messages, setup }: Execution): void {
+  checkMessages(context, messages);
+  for (const message of messages) context.bind(message).execute(context);
+  if (setup.version >= 2) requireDepositsCovered(context.store, setup.coins);
 }
 
 /** Something of ours went wrong: people get their deposits back, and nothing is done. */

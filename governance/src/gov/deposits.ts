@@ -14,7 +14,7 @@ import {
 import type { Address } from "@pyralog/chain/types";
 import { depositNeeded, ratioOf } from "./params.ts";
 import { govRefusals } from "./refusals.ts";
-import { depositsPrefix, ofPersonKey, ofProposalPrefix, personOf } from "./state-keys.ts";
+import { depositsPrefix, idOf, ofPersonKey, ofProposalPrefix, personOf } from "./state-keys.ts";
 import { depositCoinsWire, type Params } from "./wire.ts";
 
 export const govAccount: Address = moduleAddress("gov");
@@ -70,15 +70,13 @@ export function checkDeposit(
   throw new TxError(govRefusals.DEPOSIT_SMALL, `received less than ${least}`);
 }
 
-function depositsOf(store: Store, id: bigint): readonly Deposit[] {
-  return Array.from(
-    store.scan({ prefix: ofProposalPrefix(depositsPrefix, id) }),
-    ([key, value]) => ({
-      id,
-      depositor: personOf(key),
-      amount: coinsFromMessage(depositCoinsWire.decode(value).coins),
-    }),
-  );
+/** The deposits whose keys begin with the prefix, in key order. */
+export function depositsUnder(store: Store, prefix: Uint8Array): readonly Deposit[] {
+  return Array.from(store.scan({ prefix }), ([key, value]) => ({
+    id: idOf(key),
+    depositor: personOf(key),
+    amount: coinsFromMessage(depositCoinsWire.decode(value).coins),
+  }));
 }
 
 /** Gives back what is not burnt, in units of 10^-18 of each deposit. */
@@ -88,7 +86,7 @@ export function returnDeposits(
 ): void {
   const { store } = context;
   const { id, burnt, coins } = end;
-  for (const { depositor, amount } of depositsOf(store, id)) {
+  for (const { depositor, amount } of depositsUnder(store, ofProposalPrefix(depositsPrefix, id))) {
     const lost = amount.flatMap((coin) => {
       const part = (coin.amount * burnt) / decimalOne;
       return part === 0n ? [] : [{ denom: coin.denom, amount: part }];

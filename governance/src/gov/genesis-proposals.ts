@@ -1,5 +1,5 @@
 /** Proposals in the genesis document, with their deposits and votes: what an exported chain has. */
-import { base64FromBytes, fromBigEndian } from "@pyralog/chain/base";
+import { base64FromBytes } from "@pyralog/chain/base";
 import type { CoinMessage } from "@pyralog/chain/codec";
 import {
   coinToMessage,
@@ -13,9 +13,9 @@ import {
   type GenesisNode,
 } from "@pyralog/chain/execution";
 import { timeFromWire, timeToRfc3339, type JsonObject } from "@pyralog/chain/types";
-import { readDeposit } from "./deposits.ts";
-import { enqueue, readProposal, writeProposal } from "./proposals.ts";
-import { depositsPrefix, idBytes, ofPersonKey, personOf, votesPrefix } from "./state-keys.ts";
+import { readDeposit, type Deposit } from "./deposits.ts";
+import { enqueue, isOpen, readProposal, writeProposal } from "./proposals.ts";
+import { depositsPrefix, idOf, ofPersonKey, personOf, votesPrefix } from "./state-keys.ts";
 import { checkBallot, readVote, type Ballot } from "./votes.ts";
 import {
   depositCoinsWire,
@@ -79,10 +79,6 @@ export function addProposal(
   };
   writeProposal(store, proposal);
   if (isOpen(proposal)) enqueue(store, proposal);
-}
-
-function isOpen({ status }: Proposal): boolean {
-  return status === proposalStatus.deposit || status === proposalStatus.voting;
 }
 
 function tallyFrom(node: GenesisNode): TallyMessage {
@@ -178,24 +174,27 @@ function timeToText(time: Timestamp): string {
   return timeToRfc3339(timeFromWire(time));
 }
 
+export function depositToJson(
+  { id, depositor, amount }: Deposit,
+  addresses: Addresses,
+): JsonObject {
+  return {
+    proposal_id: id.toString(),
+    depositor: addresses.text(depositor),
+    amount: amount.map((coin) => ({ ...coinToMessage(coin) })),
+  };
+}
+
 interface Stored {
   /** The proposal's number and the person. */
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
 
-export function depositToJson({ key, value }: Stored, addresses: Addresses): JsonObject {
-  return {
-    proposal_id: fromBigEndian(key.subarray(0, idBytes)).toString(),
-    depositor: addresses.text(personOf(key)),
-    amount: depositCoinsWire.decode(value).coins.map((coin) => ({ ...coin })),
-  };
-}
-
 export function voteToJson({ key, value }: Stored, addresses: Addresses): JsonObject {
   const { options, metadata } = optionsWire.decode(value);
   return {
-    proposal_id: fromBigEndian(key.subarray(0, idBytes)).toString(),
+    proposal_id: idOf(key).toString(),
     voter: addresses.text(personOf(key)),
     options: options.map(({ option, weight }) => ({ option, weight: decimalToText(weight) })),
     metadata,

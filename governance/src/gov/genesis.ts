@@ -2,11 +2,13 @@
 import type { Work } from "@pyralog/chain/base";
 import {
   exportList,
+  type CoinKeeper,
   type GenesisContext,
   type GenesisNode,
   type QueryContext,
 } from "@pyralog/chain/execution";
 import type { JsonObject } from "@pyralog/chain/types";
+import { coveredDeposits, isOpenId } from "./escrow.ts";
 import {
   addDeposit,
   addProposal,
@@ -16,7 +18,7 @@ import {
   voteToJson,
 } from "./genesis-proposals.ts";
 import { paramsFromGenesis, paramsToJson, readParams, writeParams } from "./params.ts";
-import { depositsPrefix, nextIdKey, proposalsPrefix, votesPrefix } from "./state-keys.ts";
+import { idOf, nextIdKey, proposalsPrefix, votesPrefix } from "./state-keys.ts";
 import { nextIdWire, proposalWire } from "./wire.ts";
 
 export function initGenesis(context: GenesisContext, genesis: GenesisNode): void {
@@ -30,7 +32,14 @@ export function initGenesis(context: GenesisContext, genesis: GenesisNode): void
   for (const node of genesis.at("votes").items()) addVote(context, node);
 }
 
-export function* exportGenesis({ store, block }: QueryContext): Work<JsonObject> {
+/**
+ * Deposits and votes are exported as `repairEscrow` would leave them, whatever the version.
+ * @yields a pause
+ */
+export function* exportGenesis(
+  { store, block }: QueryContext,
+  coins: CoinKeeper,
+): Work<JsonObject> {
   const { addresses } = block;
   return {
     starting_proposal_id: (store.read(nextIdKey, nextIdWire)?.id ?? 1n).toString(),
@@ -39,13 +48,13 @@ export function* exportGenesis({ store, block }: QueryContext): Work<JsonObject>
       prefix: proposalsPrefix,
       take: (_, value) => proposalToJson(proposalWire.decode(value)),
     }),
-    deposits: yield* exportList(store, {
-      prefix: depositsPrefix,
-      take: (key, value) => depositToJson({ key, value }, addresses),
-    }),
+    deposits: coveredDeposits(store, coins)
+      .filter(({ amount }) => amount.length > 0)
+      .map((deposit) => depositToJson(deposit, addresses)),
     votes: yield* exportList(store, {
       prefix: votesPrefix,
-      take: (key, value) => voteToJson({ key, value }, addresses),
+      take: (key, value) =>
+        isOpenId(store, idOf(key)) ? voteToJson({ key, value }, addresses) : undefined,
     }),
   };
 }

@@ -4,6 +4,7 @@
  */
 import type { Module } from "@pyralog/chain/execution";
 import { concludeAll, type GovServices } from "./conclude.ts";
+import { repairEscrow } from "./escrow.ts";
 import { exportGenesis, initGenesis } from "./genesis.ts";
 import { govMessages } from "./handler.ts";
 import { govInvariants } from "./invariants.ts";
@@ -15,12 +16,13 @@ export * as govWires from "./wire.ts";
 export type { GovServices } from "./conclude.ts";
 export { readProposal } from "./proposals.ts";
 
-export function createGovModule(services: GovServices): Module {
+export function createGovModule(services: GovServices, version: number): Module {
+  const setup = { ...services, version };
   const { coins, staking } = services;
   return {
     name: "gov",
     messages: govMessages(coins),
-    queries: [...govQueries(staking), ...oldGovQueries(staking), tryProposal],
+    queries: [...govQueries(staking), ...oldGovQueries(staking), tryProposal(setup)],
     // The account is older than the module: it is the authority of every chain.
     accounts: [],
     invariants: govInvariants(coins),
@@ -28,9 +30,10 @@ export function createGovModule(services: GovServices): Module {
       initGenesis(context, genesis);
       return [];
     },
-    exportGenesis,
+    exportGenesis: (context) => exportGenesis(context, coins),
+    migrate: (context) => repairEscrow(context, coins),
     *endBlock(context) {
-      yield* concludeAll(context, services);
+      yield* concludeAll(context, setup);
       return [];
     },
   };

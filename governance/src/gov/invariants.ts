@@ -1,8 +1,6 @@
 /** What gov promises: its account holds every deposit. */
 import type { CoinKeeper, Invariant } from "@pyralog/chain/execution";
-import { govAccount } from "./deposits.ts";
-import { depositsPrefix } from "./state-keys.ts";
-import { depositCoinsWire } from "./wire.ts";
+import { shortfalls } from "./escrow.ts";
 
 export function govInvariants(coins: CoinKeeper): readonly Invariant[] {
   return [
@@ -10,17 +8,9 @@ export function govInvariants(coins: CoinKeeper): readonly Invariant[] {
       name: "gov: deposits",
       scope: "whole",
       check({ store }) {
-        const sums = new Map<string, bigint>();
-        for (const [, value] of store.scan({ prefix: depositsPrefix })) {
-          for (const { denom, amount } of depositCoinsWire.decode(value).coins) {
-            sums.set(denom, (sums.get(denom) ?? 0n) + BigInt(amount));
-          }
-        }
-        for (const [denom, sum] of sums) {
-          const held = coins.balance(store, { address: govAccount, denom });
-          if (held < sum) return `the account holds ${held}${denom}, deposits are ${sum}`;
-        }
-        return undefined;
+        const [short] = shortfalls(store, coins);
+        if (short === undefined) return undefined;
+        return `the account holds ${short.held}${short.denom}, deposits are ${short.owed}`;
       },
     },
   ];

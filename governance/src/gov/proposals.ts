@@ -30,6 +30,10 @@ export function writeProposal(store: Store, proposal: Proposal): void {
   store.write(proposalKey(proposal.id), { codec: proposalWire, value: proposal });
 }
 
+export function isOpen({ status }: Proposal): boolean {
+  return status === proposalStatus.deposit || status === proposalStatus.voting;
+}
+
 export function takeId(store: Store): bigint {
   const id = store.read(nextIdKey, nextIdWire)?.id ?? 1n;
   store.write(nextIdKey, { codec: nextIdWire, value: { id: id + 1n } });

@@ -10,7 +10,7 @@ export const depositsPrefix = bytesFromText("gov/\u0010");
 export const votesPrefix = bytesFromText("gov/\u0020");
 export const paramsKey = bytesFromText("gov/\u0030");
 
-export const idBytes = 8;
+const idBytes = 8;
 /** Enough for the year 9999 in nanoseconds. */
 const timeBytes = 10;
 
@@ -28,6 +28,11 @@ export function ofPersonKey(
   of: { readonly id: bigint; readonly person: Address },
 ): Uint8Array {
   return concatBytes([ofProposalPrefix(prefix, of.id), of.person]);
+}
+
+/** The proposal that a key of `ofPersonKey` belongs to. */
+export function idOf(key: Uint8Array): bigint {
+  return fromBigEndian(key.subarray(-20 - idBytes, -20));
 }
 
 /** Who it is that a key of `ofPersonKey` ends with. */

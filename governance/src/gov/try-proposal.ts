@@ -7,43 +7,43 @@ import {
   type QueryMethod,
   type Trial,
 } from "@pyralog/chain/execution";
+import { executeMessages, type Execution, type GovSetup } from "./conclude.ts";
 import { findProposal } from "./queries.ts";
-import { checkMessages } from "./submit.ts";
 import { tryProposalWires } from "./wire.ts";
-import type { Any } from "@pyralog/chain/codec";
 
 const slash = 0x2f;
 
-export const tryProposal: QueryMethod = defineQuery({
-  path: "/pyralog.gov.v1.Query/TryProposal",
-  wires: tryProposalWires,
-  answer({ store, trial }, { proposalId, messages: asked }) {
-    const messages = proposalId === 0n ? asked : findProposal(store, proposalId).messages;
-    if (messages.length === 0) throw new QueryError("InvalidArgument", "there is nothing to try");
-    const tried = defined(trial, "queries have a copy of the state")();
-    const failedReason = faultOf(tried, messages);
-    if (failedReason !== "") return { failedReason, changes: [] };
-    const changes = tried
-      .changes()
-      .toSorted((a, b) => compareBytes(a.key, b.key))
-      .map(({ key, before, after }) => {
-        const end = key.indexOf(slash);
-        return {
-          module: textFromBytes(key.subarray(0, end)),
-          key: key.slice(end + 1),
-          before: before?.bytes ?? emptyBytes,
-          after: after?.bytes ?? emptyBytes,
-        };
-      });
-    return { failedReason, changes };
-  },
-});
+export function tryProposal(setup: GovSetup): QueryMethod {
+  return defineQuery({
+    path: "/pyralog.gov.v1.Query/TryProposal",
+    wires: tryProposalWires,
+    answer({ store, trial }, { proposalId, messages: asked }) {
+      const messages = proposalId === 0n ? asked : findProposal(store, proposalId).messages;
+      if (messages.length === 0) throw new QueryError("InvalidArgument", "there is nothing to try");
+      const tried = defined(trial, "queries have a copy of the state")();
+      const failedReason = faultOf(tried, { messages, setup });
+      if (failedReason !== "") return { failedReason, changes: [] };
+      const changes = tried
+        .changes()
+        .toSorted((a, b) => compareBytes(a.key, b.key))
+        .map(({ key, before, after }) => {
+          const end = key.indexOf(slash);
+          return {
+            module: textFromBytes(key.subarray(0, end)),
+            key: key.slice(end + 1),
+            before: before?.bytes ?? emptyBytes,
+            after: after?.bytes ?? emptyBytes,
+          };
+        });
+      return { failedReason, changes };
+    },
+  });
+}
 
 /** As when it has passed: all of the messages, or none. */
-function faultOf({ context }: Trial, messages: readonly Any[]): string {
+function faultOf({ context }: Trial, execution: Execution): string {
   try {
-    checkMessages(context, messages);
-    for (const message of messages) context.bind(message).execute(context);
+    executeMessages(context, execution);
     return "";
   } catch (error) {
     if (error instanceof TxError) return error.message;

@@ -59,7 +59,7 @@ const lines: readonly Line[] = [
   },
   { name: "slashing", version: 1, create: ({ stake }) => createSlashingModule(stake) },
   { name: "evidence", version: 1, create: ({ evidence }) => createEvidenceModule(evidence) },
-  { name: "gov", version: 1, create: ({ gov }) => createGovModule(gov) },
+  { name: "gov", version: 2, create: ({ gov }, version) => createGovModule(gov, version) },
   {
     name: "membership",
     version: 2,
@@ -98,6 +98,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   ],
   ["contracts", new Map([["evm", 1]])],
   ["shielded", new Map([["shielded", 1]])],
+  ["hardening", new Map([["gov", 2]])],
 ]);
 
 const first = ["pyralog", "consensus", "auth", "bank", "staking"];
