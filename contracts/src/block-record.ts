@@ -6,8 +6,9 @@ import { RLP } from "@ethereumjs/rlp";
 import type { TypedTransaction } from "@ethereumjs/tx";
 import type { RunTxResult } from "@ethereumjs/vm";
 import { concatBytes, defined, emptyBytes, hexFromBytes } from "@pyralog/chain/base";
+import { keccak256 } from "@pyralog/chain/crypto";
 import type { BlockContext, Context, Store } from "@pyralog/chain/execution";
-import { blockOf, type HeaderFacts } from "./header.ts";
+import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { addHeader, readHeader } from "./headers.ts";
 import { orderedRoot } from "./ordered-root.ts";
 import { decidedKey, headKey, ranKey, usedKey } from "./state-keys.ts";
@@ -93,7 +94,7 @@ export function completeHead(context: BlockContext, facts: HeaderFacts): void {
   // The module's first block has a parent too, whatever that was.
   const first = { ...headWire.empty(), number, timestamp: block.time / second, stateRoot };
   const head = latestHead(store, { number, stateRoot }) ?? first;
-  const hash = blockOf(head, facts).hash();
+  const hash = keccak256(encodeHeader(head, facts));
   addHeader(store, { ...head, hash });
   const { timestamp = 0n, previous = emptyBytes } = headOf(context);
   tellSystemContracts(store, { number: block.height, timestamp, previous, parentHash: hash });

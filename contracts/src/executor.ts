@@ -1,5 +1,4 @@
 /** Runs Ethereum's transactions on the chain's state, and settles what they cost. */
-import type { Block } from "@ethereumjs/block";
 import type { Common } from "@ethereumjs/common";
 import type { TypedTransaction } from "@ethereumjs/tx";
 import type { RunTxResult } from "@ethereumjs/vm";
@@ -19,15 +18,14 @@ import {
 import type { Address } from "@pyralog/chain/types";
 import { headOf, recordRun } from "./block-record.ts";
 import type { ContractGround } from "./contract-state.ts";
-import { blockOf } from "./header.ts";
-import { Machine } from "./machine.ts";
+import { headerOf, type Header } from "./header.ts";
+import { machineClass } from "./load-evm.ts";
+import type { Machine } from "./machine.ts";
 import type { NativeContract } from "./native-contract.ts";
 import { outcomeOf } from "./outcome.ts";
-import { pricedPrecompiles } from "./precompiles.ts";
-import { baseFeeOf, dearerSteps } from "./prices.ts";
+import { baseFeeOf } from "./prices.ts";
 import { purseName } from "./purse.ts";
 import { quietContext } from "./quiet-context.ts";
-import type { Turns } from "./turns.ts";
 
 export interface ExecutorServices {
   readonly accounts: AccountKeeper;
@@ -56,7 +54,7 @@ export class Executor {
   readonly #services: ExecutorServices;
   readonly #idle: Machine[] = [];
   /** One for all transactions of a block. */
-  readonly #blocks = new WeakMap<BlockFacts, Block>();
+  readonly #blocks = new WeakMap<BlockFacts, Header>();
 
   constructor(services: ExecutorServices) {
     this.#services = services;
@@ -81,7 +79,9 @@ export class Executor {
   /** @yields while it runs */
   *run(
     transaction: TypedTransaction,
-    on: Pick<ContractGround, "context" | "overlay" | "told" | "asker"> & { readonly block?: Block },
+    on: Pick<ContractGround, "context" | "overlay" | "told" | "asker"> & {
+      readonly block?: Header;
+    },
   ): Work<RunTxResult> {
     const { accounts, coins, isSendEnabled } = this.#services;
     const { store, block: facts } = on.context;
@@ -90,20 +90,19 @@ export class Executor {
     const { block = this.#blockIn(on.context) } = on;
     const ground = { ...on, accounts, coins, isClosed, keccak256 };
     const machine = this.#idle.pop() ?? (yield* this.#create());
-    const result = yield* machine.run({ transaction, block, ground });
+    const result = yield* machine.run({ transaction, header: block, ground });
     // One that has thrown may be in the middle of something: it is not used again.
     if (this.#idle.length < idleMax) this.#idle.push(machine);
     return result;
   }
 
-  #create(): Work<Machine> {
+  *#create(): Work<Machine> {
     const { rules, natives } = this.#services;
-    const precompiles = (turns: Turns) => pricedPrecompiles(rules, turns);
-    return Machine.create(rules, { precompiles, natives, dearer: dearerSteps });
+    return yield* (yield* machineClass()).create(rules, { natives });
   }
 
   /** The block as its contracts see it. */
-  #blockIn(context: Context): Block {
+  #blockIn(context: Context): Header {
     const { block } = context;
     const known = this.#blocks.get(block);
     if (known !== undefined) return known;
@@ -112,9 +111,9 @@ export class Executor {
     return made;
   }
 
-  blockFor(context: Context, baseFee: bigint): Block {
-    const { rules, feeCollector } = this.#services;
-    return blockOf(headOf(context), { rules, feeCollector, baseFee });
+  blockFor(context: Context, baseFee: bigint): Header {
+    const { feeCollector } = this.#services;
+    return headerOf(headOf(context), { feeCollector, baseFee });
   }
 
   /** The EVM takes fee and sequence by itself: it finds both as they were. */

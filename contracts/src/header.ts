@@ -1,47 +1,81 @@
 /** The true Ethereum header of a block: its hash is keccak256 of the fields that it shows. */
-import { createBlock, type Block } from "@ethereumjs/block";
-import type { Common } from "@ethereumjs/common";
-import { KECCAK256_RLP, SHA256_NULL } from "@ethereumjs/util";
+import { RLP } from "@ethereumjs/rlp";
+import { KECCAK256_RLP, KECCAK256_RLP_ARRAY, SHA256_NULL } from "@ethereumjs/util";
+import { emptyBytes } from "@pyralog/chain/base";
 import type { Address } from "@pyralog/chain/types";
 import { limits } from "./limits.ts";
 import { headWire, type Head } from "./wire.ts";
 
 /** What is the same in all headers of a chain. */
 export interface HeaderFacts {
-  readonly rules: Common;
   /** All fees go to one account. */
   readonly feeCollector: Address;
   readonly baseFee: bigint;
 }
 
+/** The fields of an Osaka header, under the names that `@ethereumjs/block` has for them. */
+export interface Header {
+  readonly parentHash: Uint8Array;
+  readonly uncleHash: Uint8Array;
+  readonly coinbase: Uint8Array;
+  readonly stateRoot: Uint8Array;
+  readonly transactionsTrie: Uint8Array;
+  readonly receiptTrie: Uint8Array;
+  readonly logsBloom: Uint8Array;
+  readonly difficulty: bigint;
+  readonly number: bigint;
+  readonly gasLimit: bigint;
+  readonly gasUsed: bigint;
+  readonly timestamp: bigint;
+  readonly extraData: Uint8Array;
+  /** What PREVRANDAO returns. */
+  readonly mixHash: Uint8Array;
+  readonly nonce: Uint8Array;
+  readonly baseFeePerGas: bigint;
+  readonly withdrawalsRoot: Uint8Array;
+  readonly blobGasUsed: bigint;
+  readonly excessBlobGas: bigint;
+  readonly parentBeaconBlockRoot: Uint8Array;
+  readonly requestsHash: Uint8Array;
+}
+
 const noBloom = new Uint8Array(256);
 const noHash = new Uint8Array(32);
+const noNonce = new Uint8Array(8);
 
-/** With nothing in it but its header, as far as it is known. */
-export function blockOf(known: Partial<Head>, facts: HeaderFacts): Block {
+/** The header, as far as it is known. Its fields are listed in the order of their encoding. */
+export function headerOf(known: Partial<Head>, facts: HeaderFacts): Header {
   const head = { ...headWire.empty(), ...known };
   const previous = orElse(head.previous, noHash);
-  const header = {
+  return {
     parentHash: orElse(head.parentHash, noHash),
+    uncleHash: KECCAK256_RLP_ARRAY,
     coinbase: facts.feeCollector,
     stateRoot: orElse(head.stateRoot, noHash),
     transactionsTrie: orElse(head.transactionsRoot, KECCAK256_RLP),
     receiptTrie: orElse(head.receiptsRoot, KECCAK256_RLP),
     logsBloom: orElse(head.bloom, noBloom),
+    difficulty: 0n,
     number: head.number,
     gasLimit: limits.blockGas,
     gasUsed: head.gasUsed,
     timestamp: head.timestamp,
-    baseFeePerGas: facts.baseFee,
+    extraData: emptyBytes,
     // The proposer knows it beforehand: no lottery may be drawn by it.
     mixHash: previous,
+    nonce: noNonce,
+    baseFeePerGas: facts.baseFee,
     withdrawalsRoot: KECCAK256_RLP,
     blobGasUsed: 0n,
     excessBlobGas: 0n,
     parentBeaconBlockRoot: previous,
     requestsHash: SHA256_NULL,
   };
-  return createBlock({ header }, { common: facts.rules, skipConsensusFormatValidation: true });
+}
+
+/** Every block needs its hash, so this does without the EVM's modules. */
+export function encodeHeader(head: Head, facts: HeaderFacts): Uint8Array {
+  return RLP.encode(Object.values(headerOf(head, facts)));
 }
 
 function orElse(bytes: Uint8Array, otherwise: Uint8Array): Uint8Array {

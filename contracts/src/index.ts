@@ -1,5 +1,6 @@
 /** Solidity contracts as a module: the same accounts, the same token, the same blocks. */
 export { ethereumChainId } from "./chain-id.ts";
+export { loadEvm } from "./load-evm.ts";
 export type { NativeCall, NativeContract, NativeFunction } from "./native-contract.ts";
 export { createContractsModule, type ContractServices } from "./module.ts";
 export { baseFeeOf } from "./prices.ts";

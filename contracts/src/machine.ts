@@ -2,26 +2,23 @@
  * The package `@ethereumjs/vm` over the chain's state. One machine runs one transaction at a time;
  * making one costs more than most transactions, so it is kept and given new ground to stand on.
  */
-import type { Block } from "@ethereumjs/block";
+import { createBlock, type Block, type HeaderData } from "@ethereumjs/block";
 import type { Common } from "@ethereumjs/common";
-import {
-  createEVM,
-  paramsEVM,
-  type CustomPrecompile,
-  type EVMMockBlockchainInterface,
-} from "@ethereumjs/evm";
+import { createEVM, paramsEVM, type EVMMockBlockchainInterface } from "@ethereumjs/evm";
 import type { TypedTransaction } from "@ethereumjs/tx";
 import { createVM, runTx, type RunTxResult, type VM } from "@ethereumjs/vm";
 import { defined, type Work } from "@pyralog/chain/base";
 import { ContractState, type ContractGround } from "./contract-state.ts";
 import { NativeCalls } from "./native-calls.ts";
 import type { NativeContract } from "./native-contract.ts";
+import { pricedPrecompiles } from "./precompiles.ts";
+import { dearerSteps } from "./prices.ts";
 import { RunAhead } from "./run-ahead.ts";
 import { Turns } from "./turns.ts";
 
 export interface MachineRun {
   readonly transaction: TypedTransaction;
-  readonly block: Block;
+  readonly header: HeaderData;
   readonly ground: ContractGround;
 }
 
@@ -51,6 +48,8 @@ export class Machine {
   readonly #vm: VM;
   readonly #state: ContractState;
   readonly #turns: Turns;
+  /** The transactions of a block share one header. */
+  readonly #blocks = new WeakMap<HeaderData, Block>();
 
   private constructor(parts: { vm: VM; state: ContractState; turns: Turns }) {
     this.#vm = parts.vm;
@@ -59,19 +58,18 @@ export class Machine {
   }
 
   /**
-   * With Ethereum's own precompiles, but for those that are given, and with the chain's.
+   * With Ethereum's precompiles and the chain's own.
    * @yields while it is made
    */
   static *create(
     rules: Common,
     others: {
-      readonly precompiles?: (turns: Turns) => readonly CustomPrecompile[];
-      readonly natives?: readonly NativeContract[];
-      /** By opcode, gas beside Ethereum's. */
-      readonly dearer?: ReadonlyMap<number, number>;
-    } = {},
+      readonly natives: readonly NativeContract[];
+      readonly hasSurcharges?: boolean;
+    },
   ): Work<Machine> {
-    const { precompiles = () => [], natives = [], dearer } = others;
+    const { natives, hasSurcharges = true } = others;
+    const dearer = hasSurcharges ? dearerSteps : undefined;
     const turns = new Turns();
     rules.updateParams(paramsEVM);
     return yield* turns.run(async () => {
@@ -82,7 +80,7 @@ export class Machine {
         stateManager: state,
         blockchain: new Blocks(state),
         customPrecompiles: [
-          ...precompiles(turns),
+          ...(hasSurcharges ? pricedPrecompiles(rules, turns) : []),
           ...natives.map((native) => calls.precompile(native)),
         ],
         customOpcodes: [...new RunAhead(rules, { turns, dearer }).opcodes],
@@ -99,7 +97,8 @@ export class Machine {
    * @throws where the transaction may not run at all: then it has changed nothing.
    * @yields while it runs
    */
-  *run({ transaction: tx, block, ground }: MachineRun): Work<RunTxResult> {
+  *run({ transaction: tx, header, ground }: MachineRun): Work<RunTxResult> {
+    const block = this.#blockOf(header);
     const state = this.#state;
     state.begin(ground);
     try {
@@ -110,5 +109,12 @@ export class Machine {
       if (state.failure === undefined) throw error;
     }
     throw state.failure.error;
+  }
+
+  #blockOf(header: HeaderData): Block {
+    const options = { common: this.#vm.common, skipConsensusFormatValidation: true };
+    const block = this.#blocks.get(header) ?? createBlock({ header }, options);
+    this.#blocks.set(header, block);
+    return block;
   }
 }

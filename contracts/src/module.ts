@@ -52,7 +52,7 @@ export function createContractsModule(services: ContractServices): Module {
   const of = ({ chainId, gasPriceMin }: ChainIdentity): Engine => {
     if (engine !== undefined) return engine;
     const rules = createRules({ chainId: ethereumChainId(chainId), crypto });
-    const facts = { rules, feeCollector, baseFee: baseFeeOf(gasPriceMin) };
+    const facts = { feeCollector, baseFee: baseFeeOf(gasPriceMin) };
     const executor = new Executor({
       accounts,
       coins,

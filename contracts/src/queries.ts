@@ -17,7 +17,7 @@ import { askCall, askEstimate, type Asking, type Question } from "./ask.ts";
 import { latestHead } from "./block-record.ts";
 import { readCode } from "./code.ts";
 import type { Executor } from "./executor.ts";
-import { blockOf, type HeaderFacts } from "./header.ts";
+import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { readHeader } from "./headers.ts";
 import { limits } from "./limits.ts";
 import { quietContext } from "./quiet-context.ts";
@@ -149,7 +149,7 @@ function headerAt(height: bigint, { context, services }: Asked): Uint8Array {
   if (head === undefined) {
     throw new QueryError("NotFound", `no Ethereum header is known of height ${height}`);
   }
-  return blockOf(head, services.of(block.chain).facts).header.serialize();
+  return encodeHeader(head, services.of(block.chain).facts);
 }
 
 function invalid(description: string): QueryError {

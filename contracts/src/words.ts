@@ -1,25 +1,25 @@
 /** How a run failed, in geth's words. */
-import { EVMError } from "@ethereumjs/evm";
+import type { EVMError } from "@ethereumjs/evm";
 
-const { errorMessages } = EVMError;
-
-const words: ReadonlyMap<string, string> = new Map([
-  [errorMessages.REVERT, "execution reverted"],
-  [errorMessages.CODESTORE_OUT_OF_GAS, "contract creation code storage out of gas"],
-  [errorMessages.CODESIZE_EXCEEDS_MAXIMUM, "max code size exceeded"],
-  [errorMessages.STACK_OVERFLOW, "stack limit reached 1024 (1024)"],
-  [errorMessages.STATIC_STATE_CHANGE, "write protection"],
-  [errorMessages.CREATE_COLLISION, "contract address collision"],
-  [errorMessages.OUT_OF_RANGE, "return data out of bounds"],
-  [errorMessages.INSUFFICIENT_BALANCE, "insufficient balance for transfer"],
-  [errorMessages.INVALID_BYTECODE_RESULT, "invalid code: must not begin with 0xef"],
-  [errorMessages.INITCODE_SIZE_VIOLATION, "max initcode size exceeded"],
+/** By the EVM's own text; the type checks each, so that the EVM need not be loaded for them. */
+const words: ReadonlyMap<string, string> = new Map<EVMError["error"], string>([
+  ["revert", "execution reverted"],
+  ["code store out of gas", "contract creation code storage out of gas"],
+  ["code size to deposit exceeds maximum code size", "max code size exceeded"],
+  ["stack overflow", "stack limit reached 1024 (1024)"],
+  ["static state change", "write protection"],
+  ["create collision", "contract address collision"],
+  ["value out of range", "return data out of bounds"],
+  ["insufficient balance", "insufficient balance for transfer"],
+  ["invalid bytecode deployed", "invalid code: must not begin with 0xef"],
+  ["initcode exceeds max initcode size", "max initcode size exceeded"],
 ]);
+const invalidJump: EVMError["error"] = "invalid JUMP";
 
 /** Nothing on success. */
 export function failureText(error: EVMError | undefined): string {
   if (error === undefined) return "";
   // It says where, which geth does not.
-  if (error.error.startsWith(errorMessages.INVALID_JUMP)) return "invalid jump destination";
+  if (error.error.startsWith(invalidJump)) return "invalid jump destination";
   return words.get(error.error) ?? error.error;
 }

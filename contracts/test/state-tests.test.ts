@@ -23,7 +23,7 @@ const leftOut = new Map([
 
 describe("Ethereum's state tests (ethereum/tests) on this chain's accounts", () => {
   const rules = createRules({ chainId: 1n, crypto, hardfork: Hardfork.Cancun });
-  const machine = finishLater(Machine.create(rules));
+  const machine = finishLater(Machine.create(rules, { natives: [], hasSurcharges: false }));
   const files = readdirSync(folder).filter((name) => name.endsWith(".json"));
 
   for (const file of files) {

@@ -1,6 +1,6 @@
 /** Ethereum's published state tests, run through the state manager of this chain. */
 import { readFileSync } from "node:fs";
-import { createBlock, type Block } from "@ethereumjs/block";
+import type { HeaderData } from "@ethereumjs/block";
 import type { Common } from "@ethereumjs/common";
 import { MerkleStateManager } from "@ethereumjs/statemanager";
 import { createTxFromRLP } from "@ethereumjs/tx";
@@ -67,21 +67,16 @@ function padded(value: Uint8Array): Uint8Array {
   return whole;
 }
 
-function blockOf({ env }: StateCase, common: Common): Block {
-  return createBlock(
-    {
-      header: {
-        number: BigInt(env["currentNumber"] ?? "0x1"),
-        coinbase: bytes(env["currentCoinbase"] ?? ""),
-        timestamp: BigInt(env["currentTimestamp"] ?? "0x0"),
-        gasLimit: BigInt(env["currentGasLimit"] ?? "0x0"),
-        baseFeePerGas: BigInt(env["currentBaseFee"] ?? "0x0"),
-        mixHash: padded(bytes(env["currentRandom"] ?? "0x00")),
-        excessBlobGas: BigInt(env["currentExcessBlobGas"] ?? "0x0"),
-      },
-    },
-    { common, skipConsensusFormatValidation: true },
-  );
+function headerOf({ env }: StateCase): HeaderData {
+  return {
+    number: BigInt(env["currentNumber"] ?? "0x1"),
+    coinbase: bytes(env["currentCoinbase"] ?? ""),
+    timestamp: BigInt(env["currentTimestamp"] ?? "0x0"),
+    gasLimit: BigInt(env["currentGasLimit"] ?? "0x0"),
+    baseFeePerGas: BigInt(env["currentBaseFee"] ?? "0x0"),
+    mixHash: padded(bytes(env["currentRandom"] ?? "0x00")),
+    excessBlobGas: BigInt(env["currentExcessBlobGas"] ?? "0x0"),
+  };
 }
 
 /** The root that Ethereum's own tree has over the accounts as they are now. */
@@ -113,8 +108,7 @@ export async function faultOf(
     let error: string | undefined;
     try {
       const tx = createTxFromRLP(bytes(transaction), { common: by.rules });
-      const block = blockOf(one, by.rules);
-      await finishLater(by.machine.run({ transaction: tx, block, ground }));
+      await finishLater(by.machine.run({ transaction: tx, header: headerOf(one), ground }));
     } catch (thrown) {
       error = String(thrown);
     }

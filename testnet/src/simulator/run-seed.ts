@@ -3,6 +3,7 @@
  * safety watched at every step, then everything healed and a deadline by which all nodes must have
  * gone on together; and the same again, as often as the options say.
  */
+import { loadEvm } from "@pyralog/contracts";
 import { sha256, type Crypto } from "@pyralog/chain/crypto";
 import type { GenesisDocument } from "@pyralog/chain/types";
 import { violation } from "#checkers";
@@ -153,6 +154,8 @@ class SeedRun {
   }
 
   async run(): Promise<SeedResult> {
+    // Loading takes real time, which would let simulated time advance by chance.
+    if (this.#contracts !== undefined) await loadEvm();
     const { cycles, faultyMs, calmMs } = this.#options;
     for (const node of this.#nodes) node.boot();
     for (const _ of this.#options.byzantine.twins) this.#lied("twins");
