@@ -6,7 +6,7 @@
 import { createHash } from "node:crypto";
 import { stat, statfs } from "node:fs/promises";
 import { join } from "node:path";
-import { ClassicLevel } from "classic-level";
+import type { ClassicLevel } from "classic-level";
 import { PortError, type Log, type TableWrite } from "#ports";
 import { namesIn } from "./durable-directory.ts";
 import { checkFiles } from "./leveldb/check-files.ts";
@@ -39,6 +39,8 @@ export function isOfLevel(names: readonly string[]): boolean {
 /** @throws PortError before anything is copied, where the disk lacks room or files are damaged */
 export async function carryOver({ from, to, engine, log }: CarryOver): Promise<void> {
   await checkUnused(from);
+  // Loaded here, since only homes of the first release need it.
+  const { ClassicLevel } = await import("classic-level");
   const level: Level = new ClassicLevel(from, { keyEncoding: "view", valueEncoding: "view" });
   await level.open();
   try {

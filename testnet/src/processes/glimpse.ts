@@ -20,22 +20,26 @@ export interface Glimpse {
 /** On a busy machine an answer may take its time, and is one all the same. */
 const timeoutMs = 5000;
 
-export async function glimpsesOf(nodes: readonly NodePlan[]): Promise<readonly Glimpse[]> {
-  const asked = nodes.map((node) => ({ name: node.name, rpc: rpcUrl(node) }));
-  const views = await observeNodes(asked, { timeoutMs });
-  return Promise.all(
-    views.map(async ({ name, peers, ...view }, index) => {
-      const { home = "", dataPort = 0 } = nodes[index] ?? {};
-      const isServed = outsideEtcdOf({ home }) !== undefined || (await isOpen(dataPort));
-      const height = isServed ? view.height : undefined;
-      const round = height === undefined ? undefined : await roundOf(asked[index]?.rpc ?? "");
-      const log = statSync(logPath(home), { throwIfNoEntry: false });
-      return { name, height, peers, round, logBytes: log?.size ?? 0 };
-    }),
-  );
+export function glimpsesOf(nodes: readonly NodePlan[]): Promise<readonly Glimpse[]> {
+  return Promise.all(nodes.map(glimpseOf));
 }
 
-/** Whether clients of the cluster's data can connect. */
+async function glimpseOf(node: NodePlan): Promise<Glimpse> {
+  const { name, home } = node;
+  const rpc = rpcUrl(node);
+  const logBytes = statSync(logPath(home), { throwIfNoEntry: false })?.size ?? 0;
+  // A refused connection costs far less than a failed request, and starting nodes need the CPU.
+  const isListening = await isOpen(Number(new URL(rpc).port));
+  const [view] = isListening ? await observeNodes([{ name, rpc }], { timeoutMs }) : [];
+  const height = view?.height !== undefined && (await isServed(node)) ? view.height : undefined;
+  const round = height === undefined ? undefined : await roundOf(rpc);
+  return { name, height, peers: view?.peers ?? 0, round, logBytes };
+}
+
+async function isServed(node: NodePlan): Promise<boolean> {
+  return (await isOpen(node.dataPort)) || outsideEtcdOf(node) !== undefined;
+}
+
 function isOpen(port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect(port, "127.0.0.1");

@@ -3,6 +3,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { closeSync, mkdirSync, openSync } from "node:fs";
 import { dirname } from "node:path";
 import { fileURLToPath } from "node:url";
+import { bundled } from "../../../bin/bundled.js";
 import { nodeArguments, nodeEnvironment } from "../../../bin/launch.js";
 import { boundLog, logPath } from "./log-file.ts";
 import { NetworkError } from "./network-error.ts";
@@ -79,7 +80,7 @@ export class NodeProcess {
       process.execPath,
       [
         ...nodeArguments({ isLasting: true }),
-        run.entry ?? entry,
+        bundled(run.entry ?? entry),
         "start",
         "--home",
         home,

@@ -1,0 +1,86 @@
+/**
+ * `node bin/bundle.js FOLDER`: bundles the programs of a clone into FOLDER, with source maps.
+ * Importing their thousands of modules one by one would take most of a start. The folder appears
+ * whole or not at all, so several processes may build it at once.
+ */
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { basename, dirname, join, relative, resolve, sep } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build } from "rolldown";
+import { bundleName, programs } from "./bundled.js";
+
+const root = fileURLToPath(new URL("../", import.meta.url));
+/** Native add-ons, and packages that start their own files as workers. */
+const external =
+  /^(?:@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
+/** A file named by its place beside the module, or the module's own address. */
+const ownAddress = /new URL\("(?<beside>[^"]+\.ts)", import\.meta\.url\)|import\.meta\.url/g;
+/** A running node may still load parts of an earlier bundle. */
+const bundlesKept = 8;
+
+const folder = resolve(process.argv[2] ?? "");
+mkdirSync(dirname(folder), { recursive: true });
+const unfinished = mkdtempSync(`${folder}-`);
+await build({
+  cwd: root,
+  input: Object.fromEntries(programs.map((path) => [bundleName(path), `./${path}`])),
+  platform: "node",
+  external,
+  logLevel: "silent",
+  plugins: [{ name: "addresses", transform: { filter: { code: "import.meta.url" }, handler } }],
+  output: {
+    dir: unfinished,
+    entryFileNames: "[name]",
+    chunkFileNames: "[name]-[hash].mjs",
+    keepNames: true,
+    sourcemap: true,
+    sourcemapExcludeSources: true,
+  },
+});
+try {
+  renameSync(unfinished, folder);
+} catch (error) {
+  rmSync(unfinished, { recursive: true });
+  if (!existsSync(folder)) throw error;
+}
+removeOldBundles();
+
+/**
+ * Modules keep the address of their source, so that they find the files beside it. Where one names
+ * another program, it gets that program's bundle. Lines stay where they are.
+ * @param {string} code
+ * @param {string} path
+ */
+function handler(code, path) {
+  const own = `new URL(${JSON.stringify(slashed(relative(folder, path)))}, import.meta.url).href`;
+  const changed = code.replaceAll(ownAddress, (found, /** @type {string | undefined} */ beside) => {
+    const named = slashed(relative(root, join(dirname(path), beside ?? "")));
+    return programs.includes(named)
+      ? `new URL("./${bundleName(named)}", import.meta.url)`
+      : found.replace("import.meta.url", () => own);
+  });
+  return { code: changed, map: null };
+}
+
+/** @param {string} path */
+function slashed(path) {
+  return path.split(sep).join("/");
+}
+
+function removeOldBundles() {
+  const old = readdirSync(dirname(folder))
+    .filter((name) => name !== basename(folder))
+    .map((name) => join(dirname(folder), name))
+    .map((path) => ({ path, madeMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
+    .toSorted((a, b) => b.madeMs - a.madeMs)
+    .slice(bundlesKept - 1);
+  for (const { path } of old) rmSync(path, { recursive: true, force: true });
+}
