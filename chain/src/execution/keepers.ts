@@ -6,7 +6,7 @@ import type { AuthParams } from "#codec";
 import type { StateReader } from "#merkle";
 import type { Address, ConsensusParams } from "#types";
 import type { AccountKey } from "./account-key.ts";
-import type { Coins } from "./coins.ts";
+import type { Coin, Coins } from "./coins.ts";
 import type { GenesisNode } from "./genesis-node.ts";
 import type { ChainIdentity } from "./identity.ts";
 import type { Context, ModuleAccountDefinition } from "./module.ts";
@@ -47,6 +47,8 @@ export interface CoinKeeper {
   /** Coins out of the account of a module that may burn. @throws TxError */
   burn(context: Context, burnt: { readonly module: string; readonly coins: Coins }): void;
   balance(store: Store, holding: { readonly address: Address; readonly denom: string }): bigint;
+  /** Sets a balance and leaves the supply as it is: only for state that is never committed. */
+  overrideBalance(store: Store, holding: { readonly address: Address; readonly coin: Coin }): void;
   /** All that an account holds. */
   balances(store: Store, address: Address): Coins;
   supply(store: Store, denom: string): bigint;

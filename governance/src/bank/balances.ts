@@ -117,6 +117,10 @@ export function createCoinKeeper(accounts: AccountKeeper): CoinKeeper {
       });
     },
     balance: readBalance,
+    overrideBalance(store, { address, coin }) {
+      const holding = { address, denom: coin.denom };
+      changeBalance(store, { holding, before: readBalance(store, holding), after: coin.amount });
+    },
     balances: readBalances,
     supply: readSupply,
   };
