@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
 import { Hardfork } from "@ethereumjs/common";
-import { describe, it } from "mocha";
+import { it } from "mocha";
 import { crypto, finishLater } from "@pyralog/testnet/kit";
 import { Machine } from "../src/machine.ts";
 import { createRules } from "../src/rules.ts";
-import { faultOf, folder, readCases } from "./state-tests.ts";
+import { faultOf, readCases } from "./state-tests.ts";
+import { describeWithVectors, listVectors } from "../../chain/test/vectors.ts";
 
 const blobs = "blobs are no part of this chain";
 const storageAlone =
@@ -21,10 +21,10 @@ const leftOut = new Map([
   ["InitCollisionParis", storageAlone],
 ]);
 
-describe("Ethereum's state tests (ethereum/tests) on this chain's accounts", () => {
+describeWithVectors("Ethereum's state tests (ethereum/tests) on this chain's accounts", () => {
   const rules = createRules({ chainId: 1n, crypto, hardfork: Hardfork.Cancun });
   const machine = finishLater(Machine.create(rules, { natives: [], hasSurcharges: false }));
-  const files = readdirSync(folder).filter((name) => name.endsWith(".json"));
+  const files = listVectors("ethereum-state").filter((name) => name.endsWith(".json"));
 
   for (const file of files) {
     it(`leaves the accounts of ${file} as Ethereum does`, async () => {

@@ -1,5 +1,4 @@
 /** Ethereum's published state tests, run through the state manager of this chain. */
-import { readFileSync } from "node:fs";
 import type { HeaderData } from "@ethereumjs/block";
 import type { Common } from "@ethereumjs/common";
 import { MerkleStateManager } from "@ethereumjs/statemanager";
@@ -12,6 +11,7 @@ import { ContractState } from "../src/contract-state.ts";
 import type { Machine } from "../src/machine.ts";
 import { slotPrefix } from "../src/state-keys.ts";
 import { createGround, fund, peopleOf, type Ground } from "./ground.ts";
+import { readVectorText } from "../../chain/test/vectors.ts";
 
 interface AccountBefore {
   readonly balance: string;
@@ -32,10 +32,8 @@ export interface StateCase {
   }[];
 }
 
-export const folder = new URL("../../testnet/vectors/ethereum-state/", import.meta.url);
-
 export function readCases(file: string): readonly StateCase[] {
-  return JSON.parse(readFileSync(new URL(file, folder), "utf8"));
+  return JSON.parse(readVectorText(`ethereum-state/${file}`));
 }
 
 function bytes(text: string): Uint8Array {

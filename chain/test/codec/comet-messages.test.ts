@@ -16,8 +16,8 @@ import {
 } from "@pyralog/chain/codec";
 import { sha256 } from "@pyralog/chain/crypto";
 import { readVectors } from "../types/read-vectors.ts";
+import { itWithVectors } from "../vectors.ts";
 
-const cases = readVectors("cometbft/p2p_privval_wire.json").get("cases").list();
 const text = bytesFromText;
 const max64 = 2n ** 63n - 1n;
 const max32 = 2 ** 31 - 1;
@@ -279,7 +279,8 @@ function again<Value>(table: Message<Value>): (bytes: Uint8Array) => Uint8Array 
 }
 
 describe("CometBFT's messages", () => {
-  it("encodes all 43 published messages to the published bytes", () => {
+  itWithVectors("encodes all 43 published messages to the published bytes", () => {
+    const cases = readVectors("cometbft/p2p_privval_wire.json").get("cases").list();
     for (const [channel, messages] of encoded) {
       const published = cases.filter((entry) => entry.get("channel").text() === channel);
       assert.deepEqual(
@@ -291,15 +292,19 @@ describe("CometBFT's messages", () => {
     assert.equal([...encoded.values()].flat().length, cases.length);
   });
 
-  it("decodes all 43 published messages, and encodes them again to the same bytes", () => {
-    for (const entry of cases) {
-      const table = tables.get(entry.get("channel").text());
-      assert.equal(
-        hexFromBytes(table?.(entry.get("hex").hex()) ?? emptyBytes),
-        entry.get("hex").text(),
-      );
-    }
-  });
+  itWithVectors(
+    "decodes all 43 published messages, and encodes them again to the same bytes",
+    () => {
+      const cases = readVectors("cometbft/p2p_privval_wire.json").get("cases").list();
+      for (const entry of cases) {
+        const table = tables.get(entry.get("channel").text());
+        assert.equal(
+          hexFromBytes(table?.(entry.get("hex").hex()) ?? emptyBytes),
+          entry.get("hex").text(),
+        );
+      }
+    },
+  );
 
   it("takes random bytes for a message or refuses them with a codec error, nothing else", () => {
     fc.assert(

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { ed25519 } from "@noble/curves/ed25519.js";
 import { secp256k1 } from "@noble/curves/secp256k1.js";
 import fc from "fast-check";
@@ -12,18 +11,8 @@ import {
   sha512,
   type Crypto,
 } from "@pyralog/chain/crypto";
-
-interface Wycheproof {
-  readonly testGroups: readonly {
-    readonly publicKey: { readonly pk?: string; readonly uncompressed?: string };
-    readonly tests: readonly {
-      readonly tcId: number;
-      readonly msg: string;
-      readonly sig: string;
-      readonly result: string;
-    }[];
-  }[];
-}
+import { ed25519Edges, secp256k1Edges } from "./signature-edges.ts";
+import { itWithVectors, readVectorText } from "../vectors.ts";
 
 interface Zip215Case {
   readonly vk_bytes: string;
@@ -31,18 +20,6 @@ interface Zip215Case {
   readonly valid_zip215: boolean;
 }
 
-function textOf(path: string): string {
-  return readFileSync(new URL(`../../../testnet/vectors/${path}`, import.meta.url), "utf8");
-}
-
-function wycheproof(name: string): Wycheproof {
-  return JSON.parse(textOf(`wycheproof/${name}.json`));
-}
-
-/** R is y = 1 with the sign bit of x = 0 set: RFC 8032 refuses such a spelling, ZIP-215 does not. */
-const ed25519Exceptions: readonly number[] = [151];
-
-const half = secp256k1.Point.CURVE().n / 2n;
 const seed = Uint8Array.from({ length: 32 }, (_, index) => index + 1);
 
 function codeOf(work: () => unknown): string {
@@ -62,9 +39,9 @@ export function describeCrypto(create: () => Crypto): void {
 }
 
 function describeEd25519(create: () => Crypto): void {
-  it("gives the ZIP-215 verdict on all of its 196 vectors", () => {
+  itWithVectors("gives the ZIP-215 verdict on all of its 196 vectors", () => {
     const crypto = create();
-    const cases: readonly Zip215Case[] = JSON.parse(textOf("zip215/zip215.json"));
+    const cases: readonly Zip215Case[] = JSON.parse(readVectorText("zip215/zip215.json"));
     assert.equal(cases.length, 196);
     for (const each of cases) {
       const verdict = crypto.verifyEd25519({
@@ -76,20 +53,12 @@ function describeEd25519(create: () => Crypto): void {
     }
   });
 
-  it("agrees with wycheproof's ed25519 vectors wherever ZIP-215 does", () => {
+  it("gives ZIP-215's verdict on edge cases of ed25519, as a second library does", () => {
     const crypto = create();
-    const differing: number[] = [];
-    for (const group of wycheproof("ed25519_test").testGroups) {
-      for (const { tcId, msg, sig, result } of group.tests) {
-        const verdict = crypto.verifyEd25519({
-          publicKey: bytesFromHex(group.publicKey.pk ?? ""),
-          message: bytesFromHex(msg),
-          signature: bytesFromHex(sig),
-        });
-        if (verdict !== (result === "valid")) differing.push(tcId);
-      }
+    for (const { name, isValid, publicKey, signed: message, signature } of ed25519Edges()) {
+      assert.equal(crypto.verifyEd25519({ publicKey, message, signature }), isValid, name);
+      assert.equal(ed25519.verify(signature, message, publicKey, { zip215: true }), isValid, name);
     }
-    assert.deepEqual(differing, ed25519Exceptions);
   });
 
   it("gives the verdict of the exact judge on keys and nonces mixed with small-order points", () => {
@@ -140,22 +109,29 @@ function describeEd25519(create: () => Crypto): void {
 }
 
 function describeSecp256k1(create: () => Crypto): void {
-  it("agrees with all of wycheproof's bitcoin vectors, once their DER is read strictly", () => {
+  it("accepts only canonical low-s signatures among edge cases, as a second library does", () => {
     const crypto = create();
-    judgeAll("ecdsa_secp256k1_sha256_bitcoin_test", (given) => {
-      const signature = signatureFromDer(given.signature);
-      return signature !== undefined && crypto.verifySecp256k1({ ...given, signature });
-    });
+    for (const { name, isValid, publicKey, signed: digest, signature } of secp256k1Edges()) {
+      assert.equal(crypto.verifySecp256k1Digest({ publicKey, digest, signature }), isValid, name);
+      const second =
+        signature.length === 64 &&
+        secp256k1.verify(signature, digest, publicKey, { prehash: false });
+      assert.equal(second, isValid, name);
+    }
   });
 
-  it("agrees with all of wycheproof's p1363 vectors, but refuses every high s", () => {
+  it("verifies a message by its SHA-256 digest, as a second library signs it", () => {
     const crypto = create();
-    judgeAll("ecdsa_secp256k1_sha256_p1363_test", (given) => {
-      const verdict = crypto.verifySecp256k1(given);
-      if (!isHighS(given.signature)) return verdict;
-      assert.equal(verdict, false);
-      return crypto.verifySecp256k1({ ...given, signature: withLowS(given.signature) });
-    });
+    const publicKey = secp256k1.getPublicKey(seed);
+    for (const message of [new Uint8Array(0), bytesFromText("pay"), new Uint8Array(1000)]) {
+      const signature = secp256k1.sign(message, seed);
+      assert.equal(crypto.verifySecp256k1({ publicKey, message, signature }), true);
+      assert.equal(crypto.verifySecp256k1({ publicKey, message: seed, signature }), false);
+      assert.equal(
+        crypto.verifySecp256k1({ publicKey, message, signature: withOtherS(signature) }),
+        false,
+      );
+    }
   });
 
   it("finds whose signature it is, as ecrecover does, and nobody's where it is none", () => {
@@ -304,39 +280,8 @@ interface Given {
   readonly signature: Uint8Array;
 }
 
-function judgeAll(name: string, judge: (given: Given) => boolean): void {
-  for (const group of wycheproof(name).testGroups) {
-    const whole = bytesFromHex(group.publicKey.uncompressed ?? "");
-    const publicKey = secp256k1.Point.fromBytes(whole).toBytes(true);
-    for (const { tcId, msg, sig, result } of group.tests) {
-      const given = { publicKey, message: bytesFromHex(msg), signature: bytesFromHex(sig) };
-      assert.equal(judge(given), result === "valid", `case ${tcId}`);
-    }
-  }
-}
-
-/** r ‖ s, or nothing where the bytes are not strict DER of two numbers of the curve's size. */
-function signatureFromDer(der: Uint8Array): Uint8Array | undefined {
-  try {
-    return secp256k1.Signature.fromBytes(der, "der").toBytes("compact");
-  } catch (error) {
-    if (error instanceof Error) return undefined;
-    throw error;
-  }
-}
-
 function sOf(signature: Uint8Array): bigint {
   return BigInt(`0x${hexFromBytes(signature.subarray(32))}`);
-}
-
-function isHighS(signature: Uint8Array): boolean {
-  if (signature.length !== 64) return false;
-  const s = sOf(signature);
-  return s > half && s < secp256k1.Point.CURVE().n;
-}
-
-function withLowS(signature: Uint8Array): Uint8Array {
-  return isHighS(signature) ? withOtherS(signature) : signature;
 }
 
 function withOtherS(signature: Uint8Array): Uint8Array {

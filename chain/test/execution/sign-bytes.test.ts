@@ -1,21 +1,19 @@
 /** SIGN_MODE_DIRECT by the published vectors of CosmJS. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it } from "mocha";
 import { bytesFromHex, defined, hexFromBytes } from "@pyralog/chain/base";
 import { authInfoWire, txRawWire } from "@pyralog/chain/codec";
 import { bech32FromBytes, createNativeCrypto } from "@pyralog/chain/crypto";
 import { accountKeyFromAny, addressOfKey, directSignBytes } from "@pyralog/chain/execution";
 import { JsonNode } from "@pyralog/chain/types";
+import { describeWithVectors, readVectorText } from "../vectors.ts";
 
-const path = new URL(
-  "../../../testnet/vectors/cosmos-client/proto_signing_testvectors.json",
-  import.meta.url,
-);
-const vectors = new JsonNode(JSON.parse(readFileSync(path, "utf8")));
 const crypto = createNativeCrypto();
 
-describe("directSignBytes", () => {
+describeWithVectors("directSignBytes", () => {
+  const vectors = new JsonNode(
+    JSON.parse(readVectorText("cosmos-client/proto_signing_testvectors.json")),
+  );
   for (const [index, vector] of vectors.get("cases").list().entries()) {
     const [inputs, outputs] = [vector.get("inputs"), vector.get("outputs")];
     const accountNumber = BigInt(String(inputs.get("accountNumber").value));
@@ -43,7 +41,9 @@ describe("directSignBytes", () => {
       assert.deepEqual(raw.signatures, [signature]);
     });
   }
+});
 
+describe("directSignBytes", () => {
   it("gives the same bytes after a call in which memory ran out", () => {
     const facts = { chainId: "test-1", accountNumber: 1n, sequence: 0n };
     const whole = { bodyBytes: Uint8Array.of(1, 2), authInfoBytes: Uint8Array.of(3) };

@@ -34,6 +34,7 @@ import {
   crypto,
   type Signer,
 } from "../types/values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 type Validators = ReturnType<typeof aValidatorSet>;
 
@@ -210,7 +211,7 @@ describe("any header", () => {
     assert.equal(verify({ trusted, untrusted: at(3) }), "accepted");
   });
 
-  it("that a CometBFT recorded follows from the genesis validators' first block", () => {
+  itWithVectors("that a CometBFT recorded follows from the genesis validators' first block", () => {
     const genesis = parseGenesis(JSON.stringify(answer("genesis").get("genesis").value));
     assert.ok(genesis.kind === "ok");
     const validators = createValidatorSet(genesis.value.validators);

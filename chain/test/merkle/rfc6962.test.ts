@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, it } from "mocha";
 import { bytesFromHex, defined, emptyBytes, hexFromBytes } from "@pyralog/chain/base";
@@ -9,6 +8,7 @@ import {
   merkleRoot,
   verifyMerkleProof,
 } from "@pyralog/chain/merkle";
+import { describeWithVectors, readVectorText } from "../vectors.ts";
 
 interface Vectors {
   readonly cases: readonly {
@@ -19,16 +19,14 @@ interface Vectors {
   }[];
 }
 
-const path = new URL("../../../testnet/vectors/cometbft/merkle.json", import.meta.url);
-const { cases }: Vectors = JSON.parse(readFileSync(path, "utf8"));
-
 const someLeaves = fc.uniqueArray(fc.uint8Array({ maxLength: 40 }), {
   minLength: 1,
   maxLength: 40,
   selector: hexFromBytes,
 });
 
-describe("RFC 6962 tree", () => {
+describeWithVectors("RFC 6962 tree", () => {
+  const { cases }: Vectors = JSON.parse(readVectorText("cometbft/merkle.json"));
   for (const { name, leaves_hex: leaves, inner, root_hex: root } of cases) {
     it(`has CometBFT's root for the vector "${name}"`, () => {
       const [left, right, ...bytes] = [...(inner ?? ["", ""]), ...(leaves ?? [])].map(bytesFromHex);
@@ -41,7 +39,9 @@ describe("RFC 6962 tree", () => {
       assert.equal(hexFromBytes(merkleProofs(bytes).root), root);
     });
   }
+});
 
+describe("RFC 6962 tree", () => {
   it("takes leaves of any length, in the scratch memory or beyond it", () => {
     for (const length of [0, 1, 1022, 1023, 1024, 70_000]) {
       const leaves = [new Uint8Array(length).fill(9), new Uint8Array(length).fill(8)];

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, it } from "mocha";
 import { matchesQuery, matchesValue, parseQuery, queryToText, type Query } from "#query";
+import { itWithVectors, readVectorText } from "../vectors.ts";
 
 interface Case {
   readonly fn: string;
@@ -13,9 +13,6 @@ interface Case {
   readonly valid?: boolean;
   readonly tokens?: readonly string[];
 }
-
-const file = new URL("../../../testnet/vectors/cometbft/pubsub_query.json", import.meta.url);
-const vectors: { readonly cases: readonly Case[] } = JSON.parse(readFileSync(file, "utf8"));
 
 function aQuery(text: string): Query {
   const parsed = parseQuery(text);
@@ -48,7 +45,10 @@ function spell(value: bigint): string {
 }
 
 describe("a query", () => {
-  it("matches, parses and is refused as in CometBFT's 139 cases", () => {
+  itWithVectors("matches, parses and is refused as in CometBFT's 139 cases", () => {
+    const vectors: { readonly cases: readonly Case[] } = JSON.parse(
+      readVectorText("cometbft/pubsub_query.json"),
+    );
     let counted = 0;
     for (const { fn, query, input, events, matches, valid } of vectors.cases) {
       counted++;

@@ -32,22 +32,11 @@ import {
   type Header,
 } from "@pyralog/chain/types";
 import { codeOf } from "./code-of.ts";
-import { listVectors, membersNamed, readVectors } from "./read-vectors.ts";
+import { membersNamed, readVectors } from "./read-vectors.ts";
 import { aBlock, aBlockId, aCommit, aHeader, aValidatorSet, crypto } from "./values.ts";
+import { describeWithVectors, itWithVectors, listVectors } from "../vectors.ts";
 
 const directory = "cometbft-rpc/incoming/";
-const answers = listVectors(directory).map((name) => readVectors(directory + name).value);
-
-/** Whatever carries a block, and the block's id where the answer names it. */
-const carriers = answers
-  .flatMap((answer) => [
-    ...membersNamed("result", answer),
-    ...membersNamed("blocks", answer).flat(),
-    ...membersNamed("value", answer),
-  ])
-  .map((value) => new JsonNode(value))
-  .filter((node) => isObject(node.value) && !node.get("block").get("header").absent);
-
 function isObject(value: unknown): boolean {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
@@ -56,9 +45,21 @@ function upper(bytes: Uint8Array): string {
   return hexFromBytes(bytes).toUpperCase();
 }
 
-const recorded = carriers.map((carrier) => blockFromJson(carrier.get("block").value));
+describeWithVectors("blocks that a CometBFT recorded", () => {
+  const answers = listVectors(directory).map((name) => readVectors(directory + name).value);
 
-describe("blocks that a CometBFT recorded", () => {
+  /** Whatever carries a block, and the block's id where the answer names it. */
+  const carriers = answers
+    .flatMap((answer) => [
+      ...membersNamed("result", answer),
+      ...membersNamed("blocks", answer).flat(),
+      ...membersNamed("value", answer),
+    ])
+    .map((value) => new JsonNode(value))
+    .filter((node) => isObject(node.value) && !node.get("block").get("header").absent);
+
+  const recorded = carriers.map((carrier) => blockFromJson(carrier.get("block").value));
+
   it("recompute: header, data, last commit and evidence hashes, and the part set's header", () => {
     assert.equal(carriers.length, 54);
     for (const carrier of carriers) {
@@ -260,7 +261,7 @@ it("is decoded to what was encoded", () => {
 });
 
 describe("a header", () => {
-  it("has the published hash, and none without validators", () => {
+  itWithVectors("has the published hash, and none without validators", () => {
     const cases = readVectors("cometbft/header_hash.json").get("cases").list();
     assert.equal(cases.length, 2);
     for (const entry of cases) {

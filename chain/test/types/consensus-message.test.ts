@@ -15,6 +15,7 @@ import {
 import { codeOf } from "./code-of.ts";
 import { readVectors } from "./read-vectors.ts";
 import { aBlockId, aSigner, aVote, startTime } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 const place = { height: createHeight(5n), round: createRound(1) };
 const votes = { ...place, type: "prevote" } as const;
@@ -83,7 +84,7 @@ describe("messages between nodes in consensus", () => {
     );
   });
 
-  it("are CometBFT's, where those hold for themselves", () => {
+  itWithVectors("are CometBFT's, where those hold for themselves", () => {
     const published = readVectors("cometbft/p2p_privval_wire.json")
       .get("cases")
       .list()

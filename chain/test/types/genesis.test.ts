@@ -14,6 +14,7 @@ import {
 import { memberText } from "../../src/types/json-text.ts";
 import { readVectors } from "./read-vectors.ts";
 import { aSigner } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 const { publicKey } = aSigner("founder");
 const address = validatorAddress(publicKey);
@@ -54,7 +55,7 @@ const keyOf = (change: object): { readonly pub_key: object } => ({
 });
 
 describe("a genesis document", () => {
-  it("is read as CometBFT writes it", () => {
+  itWithVectors("is read as CometBFT writes it", () => {
     const node = readVectors("cometbft-rpc/incoming/genesis.json").get("result").get("genesis");
     const genesis = parseGenesis(JSON.stringify(node.value));
     assert.ok(genesis.kind === "ok");

@@ -50,6 +50,7 @@ import {
   aVote,
   startTime,
 } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 const signer = aSigner("json");
 const [voteA, voteB] = orderVotes([
@@ -155,7 +156,7 @@ describe("CometBFT's JSON", () => {
     assert.deepEqual(eventToJson({ type: "tx", attributes: [] }), { type: "tx" });
   });
 
-  it("writes the transactions' results that a CometBFT recorded", () => {
+  itWithVectors("writes the transactions' results that a CometBFT recorded", () => {
     const found = readVectors("cometbft-rpc/incoming/tx_search_no_prove.json");
     const entries = found.get("result").get("txs").list();
     assert.ok(entries.length > 0);
@@ -185,7 +186,7 @@ describe("CometBFT's JSON", () => {
     assert.deepEqual(updates["block"], { max_bytes: "22020096", max_gas: "-1" });
   });
 
-  it("writes evidence under v0.38's names, and reads a recorded one under other names", () => {
+  it("writes evidence under v0.38's names", () => {
     const { value } = new JsonNode(evidenceToJson(evidence)).get("value");
     assert.deepEqual(Object.keys(value ?? {}), [
       "vote_a",
@@ -194,6 +195,9 @@ describe("CometBFT's JSON", () => {
       "ValidatorPower",
       "Timestamp",
     ]);
+  });
+
+  itWithVectors("reads recorded evidence under other names", () => {
     const recorded = readVectors("cometbft-rpc/incoming/block_search_evidence.json");
     const [found] = recorded.get("result").get("blocks").list();
     const list = found?.get("block").get("evidence").get("evidence").list() ?? [];

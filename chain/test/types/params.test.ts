@@ -20,6 +20,7 @@ import {
 import { codeOf } from "./code-of.ts";
 import { readVectors } from "./read-vectors.ts";
 import { aSigner } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 const defaults = consensusParamsDefault;
 
@@ -126,21 +127,24 @@ describe("consensus parameters", () => {
 });
 
 describe("bytes left for data", () => {
-  it("are the published ones for v0.38.25; the others, for v0.40, have larger signatures", () => {
-    const cases = readVectors("cometbft/max_data_bytes.json").get("cases").list();
-    const ours = cases.filter((entry) => entry.get("version").text() === "v0.38.25");
-    assert.equal(ours.length, 12);
-    for (const entry of ours) {
-      const left = (): bigint =>
-        maxDataBytes({
-          maxBytes: BigInt(entry.get("maxBytes").int32()),
-          evidenceBytes: BigInt(entry.get("evidenceBytes").int32()),
-          validatorCount: entry.get("valsCount").int32(),
-        });
-      if (entry.get("panics").flag()) assert.equal(codeOf(left), "VALUE_RANGE");
-      else assert.equal(left(), BigInt(entry.get("result").int32()));
-    }
-  });
+  itWithVectors(
+    "are the published ones for v0.38.25; the others, for v0.40, have larger signatures",
+    () => {
+      const cases = readVectors("cometbft/max_data_bytes.json").get("cases").list();
+      const ours = cases.filter((entry) => entry.get("version").text() === "v0.38.25");
+      assert.equal(ours.length, 12);
+      for (const entry of ours) {
+        const left = (): bigint =>
+          maxDataBytes({
+            maxBytes: BigInt(entry.get("maxBytes").int32()),
+            evidenceBytes: BigInt(entry.get("evidenceBytes").int32()),
+            validatorCount: entry.get("valsCount").int32(),
+          });
+        if (entry.get("panics").flag()) assert.equal(codeOf(left), "VALUE_RANGE");
+        else assert.equal(left(), BigInt(entry.get("result").int32()));
+      }
+    },
+  );
 
   it("are counted from the greatest block where the parameter is −1", () => {
     assert.equal(blockBytesLimit(-1n), BigInt(blockBytesMax));

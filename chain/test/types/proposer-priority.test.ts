@@ -12,13 +12,9 @@ import {
 import { averagePriority, rotate } from "../../src/types/proposer-priority.ts";
 import { readVectors } from "./read-vectors.ts";
 import { aSigner, aValidatorSet, anyAddress } from "./values.ts";
+import { describeWithVectors } from "../vectors.ts";
 
-const cases = readVectors("cometbft/proposer_priority.json").get("cases").list();
 const { publicKey } = aSigner("nobody");
-
-function ofKind(kind: string): readonly JsonNode[] {
-  return cases.filter((entry) => entry.get("kind").text() === kind);
-}
 
 function validatorOf(node: JsonNode): Validator {
   const named = node.get("address_utf8");
@@ -39,7 +35,11 @@ function proposersOf(entry: JsonNode, count: number): readonly Validator[] {
   });
 }
 
-describe("the published proposer priorities", () => {
+describeWithVectors("the published proposer priorities", () => {
+  const cases = readVectors("cometbft/proposer_priority.json").get("cases").list();
+  const ofKind = (kind: string): readonly JsonNode[] =>
+    cases.filter((entry) => entry.get("kind").text() === kind);
+
   it("are 24 cases", () => {
     const kinds = ["sequence", "sequence_hex", "counts", "priorities", "avg"];
     assert.equal(kinds.flatMap(ofKind).length, 24);

@@ -1,16 +1,10 @@
-import { readdirSync, readFileSync } from "node:fs";
 import { JsonNode } from "@pyralog/chain/types";
-
-const root = new URL("../../../testnet/vectors/", import.meta.url);
+import { readVectorText } from "../vectors.ts";
 
 /** A file of published vectors, to be read member by member. */
 export function readVectors(path: string): JsonNode {
-  const value: unknown = JSON.parse(readFileSync(new URL(path, root), "utf8"));
+  const value: unknown = JSON.parse(readVectorText(path));
   return new JsonNode(value);
-}
-
-export function listVectors(directory: string): readonly string[] {
-  return readdirSync(new URL(directory, root)).toSorted();
 }
 
 /** Every value named so, at any depth. */

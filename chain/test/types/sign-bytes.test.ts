@@ -13,8 +13,8 @@ import {
 } from "@pyralog/chain/types";
 import { readVectors } from "./read-vectors.ts";
 import { aBlockId, startTime } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
-const cases = readVectors("cometbft/vote_sign_bytes.json").get("cases").list();
 const goZero = { seconds: -62_135_596_800n, nanos: 0 };
 const voteTypes = ["unknown", "prevote", "precommit"] as const;
 
@@ -25,7 +25,8 @@ function delimited(bytes: Uint8Array): Uint8Array {
 }
 
 describe("sign bytes", () => {
-  it("of votes are the six published ones", () => {
+  itWithVectors("of votes are the six published ones", () => {
+    const cases = readVectors("cometbft/vote_sign_bytes.json").get("cases").list();
     assert.equal(cases.length, 6);
     for (const entry of cases) {
       const vote = entry.get("vote");

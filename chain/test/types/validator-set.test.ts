@@ -21,6 +21,7 @@ import {
 import { codeOf } from "./code-of.ts";
 import { readVectors } from "./read-vectors.ts";
 import { aHash, aSigner, aValidatorSet, crypto } from "./values.ts";
+import { itWithVectors } from "../vectors.ts";
 
 const powerMax = (2n ** 63n - 1n) / 8n;
 
@@ -189,7 +190,7 @@ describe("changes of a validator set", () => {
 });
 
 describe("validators' keys", () => {
-  it("have the published addresses", () => {
+  itWithVectors("have the published addresses", () => {
     const cases = readVectors("cometbft/keys.json").get("cases").list();
     assert.equal(cases.length, 3);
     for (const entry of cases) {

@@ -1,10 +1,14 @@
-/** What ethereum/execution-apis publishes of each method: the schema of its answer. */
+/**
+ * What ethereum/execution-apis publishes of each method: the schema of its answer. Answers are
+ * checked against it where the vectors are there, as under `npm run judge`.
+ */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { Ajv, type ValidateFunction } from "ajv";
+import { hasVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
-const path = "../../../testnet/vectors/ethereum-rpc/methods.json";
-const document = documentFrom(readFileSync(new URL(path, import.meta.url), "utf8"));
+const document = hasVectors
+  ? documentFrom(readVectorText("ethereum-rpc/methods.json"))
+  : { methods: {} };
 const ajv = new Ajv({ strict: false });
 ajv.addSchema(document, "published");
 const compiled = new Map<string, ValidateFunction>();
@@ -17,6 +21,7 @@ export const publishedMethods: readonly string[] = Object.keys(document.methods)
 
 /** Of a method, as `methods/eth_call/result`, or of a part, as `components/schemas/Block`. */
 export function assertFits(value: unknown, place: string): void {
+  if (!hasVectors) return;
   // An empty list would fit both kinds of news of a filter, and `oneOf` wants a single one.
   if (Array.isArray(value) && value.length === 0) return;
   const fits = compiled.get(place) ?? ajv.compile({ $ref: `published#/${place}` });

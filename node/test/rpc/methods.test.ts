@@ -5,6 +5,7 @@ import { createHeight, createTime, JsonNode } from "@pyralog/chain/types";
 import type { NodeInfo, PeerConnection, RpcBackend } from "#rpc";
 import { Door, isRecord } from "./door.ts";
 import { MemoryChain } from "./memory-chain.ts";
+import { itWithVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
 /** A chain with a transaction in each of its blocks. */
 async function aChain(blocks: number): Promise<MemoryChain> {
@@ -260,9 +261,9 @@ describe("the node", () => {
     assert.equal(chunk.get("total").text(), "2");
   }).timeout(20_000);
 
-  it("hands evidence on, and answers with its hash or the pool's refusal", async () => {
+  itWithVectors("hands evidence on, and answers with its hash or the pool's refusal", async () => {
     const { backend } = await aChain(1);
-    const evidence = await recordedEvidence();
+    const evidence = recordedEvidence();
     const taking = { ...backend.node, addEvidence: () => ok(undefined) };
     const taken = await new Door({ ...backend, node: taking }).result("broadcast_evidence", {
       evidence,
@@ -325,10 +326,10 @@ describe("the node", () => {
   });
 });
 
-async function recordedEvidence(): Promise<unknown> {
-  const { readFile } = await import("node:fs/promises");
-  const path = "../../../testnet/vectors/cometbft-rpc/incoming/block_search_evidence.json";
-  const json: unknown = JSON.parse(await readFile(new URL(path, import.meta.url), "utf8"));
+function recordedEvidence(): unknown {
+  const json: unknown = JSON.parse(
+    readVectorText("cometbft-rpc/incoming/block_search_evidence.json"),
+  );
   const [block] = new JsonNode(json).get("result").get("blocks").list();
   return block?.get("block").get("evidence").get("evidence").list()[0]?.value;
 }

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import { bytesFromText } from "@pyralog/chain/base";
 import {
   blockFromJson,
@@ -13,15 +12,14 @@ import {
   txResultFromJson,
   type Block,
 } from "@pyralog/chain/types";
-import { describe, it } from "mocha";
+import { it } from "mocha";
 import type { BlockMeta, IndexedTx, RpcBackend } from "#rpc";
 import { Door, isRecord, settled, TestClient } from "./door.ts";
 import { MemoryChain } from "./memory-chain.ts";
-
-const folder = new URL("../../../testnet/vectors/cometbft-rpc/", import.meta.url);
+import { describeWithVectors, listVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
 function recorded(name: string, side: "incoming" | "outgoing" = "incoming"): JsonNode {
-  const json: unknown = JSON.parse(readFileSync(new URL(`${side}/${name}.json`, folder), "utf8"));
+  const json: unknown = JSON.parse(readVectorText(`cometbft-rpc/${side}/${name}.json`));
   return new JsonNode(json);
 }
 
@@ -111,7 +109,7 @@ async function agrees(name: string, backend: RpcBackend): Promise<void> {
   assert.deepEqual(await new Door(backend).post(request), recorded(name).value);
 }
 
-describe("answers recorded from CometBFT", () => {
+describeWithVectors("answers recorded from CometBFT", () => {
   for (const name of ["block_at_height_1", "block_at_height_10", "block_by_hash"]) {
     it(`are ours: ${name}`, async () => {
       const block = blockFromJson(recorded(name).get("result").get("block").value);
@@ -341,7 +339,7 @@ describe("answers recorded from CometBFT", () => {
   });
 
   it("leave none out", () => {
-    const names = readdirSync(new URL("incoming/", folder)).map((name) => name.slice(0, -5));
+    const names = listVectors("cometbft-rpc/incoming").map((name) => name.slice(0, -5));
     assert.equal(names.length, 41);
   });
 });

@@ -1,6 +1,5 @@
 /** Cases 1 to 3, 8, 9 and 11 of `testnet/docs/attacks.md`: signatures that should not be. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { ModeInfo, SignDoc, TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";
 import { MultiSignature } from "cosmjs-types/cosmos/crypto/multisig/v1beta1/multisig";
 import { bytesFromHex, concatBytes } from "@pyralog/chain/base";
@@ -27,12 +26,9 @@ import {
   withAuthInfo,
   withSignatures,
 } from "./forge.ts";
+import { itWithVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
 const unverified = /^signature verification failed; please verify account number/;
-
-function vectors(name: string): unknown {
-  return JSON.parse(readFileSync(new URL(`../../vectors/${name}`, import.meta.url), "utf8"));
-}
 
 describe("signatures that should not be", () => {
   it("case 1: a high s gets code 4, for both schemes, and the low one is taken after it", () => {
@@ -73,8 +69,8 @@ describe("signatures that should not be", () => {
     assert.equal(chain.check(tx).code, 0);
   });
 
-  it("case 3: ed25519 gets ZIP-215's verdict on all its 196 edges", () => {
-    const cases = vectors("zip215/zip215.json");
+  itWithVectors("case 3: ed25519 gets ZIP-215's verdict on all its 196 edges", () => {
+    const cases: unknown = JSON.parse(readVectorText("zip215/zip215.json"));
     assert.ok(Array.isArray(cases));
     for (const each of cases as readonly Record<string, unknown>[]) {
       const accepted = crypto.verifyEd25519({

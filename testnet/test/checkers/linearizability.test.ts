@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readdirSync, readFileSync } from "node:fs";
 import { describe, it } from "mocha";
 import {
   checkLinearizable,
@@ -7,11 +6,7 @@ import {
   type Model,
   type Operation,
 } from "@pyralog/testnet/checkers";
-
-const vectors = new URL("../../vectors/porcupine/", import.meta.url);
-const expected: Readonly<Record<string, boolean>> = JSON.parse(
-  readFileSync(new URL("expected.json", vectors), "utf8"),
-);
+import { describeWithVectors, listVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
 interface Call {
   readonly process: string;
@@ -42,7 +37,7 @@ function operationsFrom(lines: readonly Call[]): readonly AnOperation[] {
 }
 
 function linesOf(file: string, pattern: RegExp): readonly Call[] {
-  const lines = readFileSync(new URL(file, vectors), "utf8").trim().split("\n");
+  const lines = readVectorText(`porcupine/${file}`).trim().split("\n");
   return lines.map((line) => {
     const { groups } = pattern.exec(line) ?? {};
     assert.ok(groups !== undefined, `${file} holds a line of another form: ${line}`);
@@ -80,8 +75,12 @@ const text: Model<string, Call, Call> = {
   nameOf: (state) => state,
 };
 
-describe("the linearizability checker", () => {
-  for (const file of readdirSync(new URL("jepsen", vectors))) {
+describeWithVectors("the linearizability checker", () => {
+  const expected: Readonly<Record<string, boolean>> = JSON.parse(
+    readVectorText("porcupine/expected.json"),
+  );
+
+  for (const file of listVectors("porcupine/jepsen")) {
     it(`gives porcupine's verdict on jepsen/${file}`, () => {
       const history = operationsFrom(linesOf(`jepsen/${file}`, jepsenLine));
       const { verdict } = checkLinearizable(register, { history });
@@ -89,7 +88,7 @@ describe("the linearizability checker", () => {
     });
   }
 
-  for (const file of readdirSync(new URL("kv", vectors))) {
+  for (const file of listVectors("porcupine/kv")) {
     it(`gives porcupine's verdict on kv/${file}`, () => {
       const history = operationsFrom(linesOf(`kv/${file}`, kvLine));
       const { verdict } = checkParts(
@@ -101,7 +100,7 @@ describe("the linearizability checker", () => {
   }
 
   it("has seen every published verdict", () => {
-    const files = ["jepsen", "kv"].flatMap((folder) => readdirSync(new URL(folder, vectors)));
+    const files = ["jepsen", "kv"].flatMap((folder) => listVectors(`porcupine/${folder}`));
     assert.deepEqual(files.toSorted(), Object.keys(expected).toSorted());
   });
 
@@ -109,7 +108,9 @@ describe("the linearizability checker", () => {
     const history = operationsFrom(linesOf("jepsen/etcd_000.log", jepsenLine));
     assert.equal(checkLinearizable(register, { history, limit: 3 }).verdict, "undecided");
   });
+});
 
+describe("the linearizability checker", () => {
   it("lets a call without an answer take effect late, or never", () => {
     const lost = { ...aCall("write", "1"), output: undefined, call: 0, end: 0 };
     for (const seen of [

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { describe, it } from "mocha";
 import fc from "fast-check";
 import { HDKey } from "@scure/bip32";
@@ -16,12 +15,12 @@ import {
   loadCrypto,
   secretKeyFromHex,
 } from "@pyralog/wallet-cli/keystore";
+import { itWithVectors, readVectorText } from "../../../chain/test/vectors.ts";
 
-const vectorsPath = new URL("../../../testnet/vectors/bip39/vectors.json", import.meta.url);
 const hardhatWords = "test test test test test test test test test test test junk";
 
 function englishVectors(): readonly (readonly string[])[] {
-  const file: unknown = JSON.parse(readFileSync(vectorsPath, "utf8"));
+  const file: unknown = JSON.parse(readVectorText("bip39/vectors.json"));
   assert.ok(typeof file === "object" && file !== null && "english" in file);
   assert.ok(Array.isArray(file.english));
   return file.english.map((row: unknown) => {
@@ -31,16 +30,19 @@ function englishVectors(): readonly (readonly string[])[] {
 }
 
 describe("accountFromPhrase", () => {
-  it("stands on libraries that agree with all of BIP-39's published vectors", async () => {
-    const vectors = englishVectors();
-    assert.equal(vectors.length, 24);
-    for (const [entropy = "", words = "", seed, extended] of vectors) {
-      assert.equal(entropyToMnemonic(bytesFromHex(entropy), wordlist), words);
-      const made = await mnemonicToSeedWebcrypto(words, "TREZOR");
-      assert.equal(hexFromBytes(made), seed);
-      assert.equal(HDKey.fromMasterSeed(made).privateExtendedKey, extended);
-    }
-  });
+  itWithVectors(
+    "stands on libraries that agree with all of BIP-39's published vectors",
+    async () => {
+      const vectors = englishVectors();
+      assert.equal(vectors.length, 24);
+      for (const [entropy = "", words = "", seed, extended] of vectors) {
+        assert.equal(entropyToMnemonic(bytesFromHex(entropy), wordlist), words);
+        const made = await mnemonicToSeedWebcrypto(words, "TREZOR");
+        assert.equal(hexFromBytes(made), seed);
+        assert.equal(HDKey.fromMasterSeed(made).privateExtendedKey, extended);
+      }
+    },
+  );
 
   it("finds the accounts that every Ethereum wallet finds under a phrase", async () => {
     const crypto = await loadCrypto();

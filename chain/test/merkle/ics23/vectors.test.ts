@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import { describe, it } from "mocha";
+import { it } from "mocha";
 import { bytesFromBase64, bytesFromHex, bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import {
   applyHash,
@@ -19,6 +18,7 @@ import {
   type LeafOp,
   type ProofSpec,
 } from "../../../src/merkle/ics23/index.ts";
+import { describeWithVectors, readVectorText } from "../../vectors.ts";
 
 /** Go's JSON of protobuf messages: absent where zero, bytes in base64. */
 interface OpJson {
@@ -52,8 +52,7 @@ interface SpecJson {
 }
 
 function textOf(name: string): string {
-  const url = new URL(`../../../../testnet/vectors/ics23/${name}.json`, import.meta.url);
-  return readFileSync(url, "utf8");
+  return readVectorText(`ics23/${name}.json`);
 }
 
 const bytesOf = (base64?: string | null): Uint8Array => bytesFromBase64(base64 ?? "");
@@ -153,7 +152,7 @@ function holds(spec: ProofSpec, vector: WholeProof): boolean {
   return nonexist !== undefined && verifyNonMembership({ spec, proof: nonexist }, { root, key });
 }
 
-describe("ICS-23 verifier, on the vectors of cosmos/ics23", () => {
+describeWithVectors("ICS-23 verifier, on the vectors of cosmos/ics23", () => {
   for (const [kind, spec] of specs) {
     for (const claim of ["exist", "nonexist"]) {
       for (const place of ["left", "middle", "right"]) {
