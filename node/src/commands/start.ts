@@ -193,7 +193,11 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
     return table;
   };
   const info = nodeInfoOf(setup, crypto.name);
-  const metrics = createMetrics({ namespace: config.instrumentation.namespace, chainId });
+  const metrics = createMetrics({
+    namespace: config.instrumentation.namespace,
+    chainId,
+    droppedLogLines: () => logs.droppedLines(),
+  });
   const isDev = info.other["dev"] === "true";
   if (isDev) obeyParent(links);
   const wire = await outer.createWire({

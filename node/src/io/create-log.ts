@@ -2,9 +2,16 @@
  * The log through pino: one line an event, levels per module, secrets removed by name. Each line
  * is made as JSON; where people read it, it becomes text.
  */
+import { isMainThread } from "node:worker_threads";
 import { hexFromBytes } from "@pyralog/chain/base";
-import { destination, pino } from "pino";
-import { escapeControls, textFromLine } from "#log";
+import { pino } from "pino";
+import {
+  escapeControls,
+  receiveThreadLines,
+  sendThreadLines,
+  textFromLine,
+  unblockStdio,
+} from "#log";
 import type { Facts, Log, LogLevel } from "#ports";
 
 export interface LogOptions {
@@ -12,35 +19,44 @@ export interface LogOptions {
   readonly levels: string;
   /** JSON unless given. */
   readonly format?: "plain" | "json";
-  /** A file to append to; standard output where absent. */
-  readonly file?: string;
 }
 
-/** Hands out one `Log` for each module. Lines are written at once: none is lost in a crash. */
+/** Hands out one `Log` for each module. Writing a line never blocks. */
 export interface Logs {
   module(name: string): Log;
+  /** Lines of this process that their reader did not take in time. Known in the main thread. */
+  droppedLines(): number;
+}
+
+interface LogSink {
+  write(line: string): void;
+  droppedLines(): number;
 }
 
 const ranks: Readonly<Record<LogLevel, number>> = { debug: 0, info: 1, warn: 2, error: 3 };
 /** Above them all: a module that says nothing. */
 const silent = 4;
+const pinoWarn = 40;
 const secretPattern = /secret|mnemonic|password|passphrase|privatekey|private_key|priv_key|seed/i;
 const depthMax = 4;
 const bytesShownMax = 64;
 const itemsShownMax = 100;
 
-/** @throws RangeError on a level that is none. */
-export function createLog(options: LogOptions): Logs {
+/**
+ * Writes to standard output unless given a sink; the main thread may then call it only once.
+ * @throws RangeError on a level that is none.
+ */
+export function createLog(options: LogOptions, given?: LogSink): Logs {
   const levels = levelsFrom(options.levels);
-  const sink = destination({ dest: options.file ?? 1, sync: true, mkdir: true });
-  // A log that cannot be written (a closed pipe, a full disk) stops no validator.
-  sink.on("error", () => undefined);
   const shape = options.format === "plain" ? textFromLine : escapeControls;
-  const write = (line: string): void => void sink.write(`${shape(line.trimEnd())}\n`);
+  const format = (json: string): string => `${shape(json.trimEnd())}\n`;
+  const sink = given ?? standardSink(format);
+  const write = (json: string): void => sink.write(format(json));
   // Facts are printable when they get there: an error keeps its message and its cause apart.
   const serializers = { err: (error: unknown) => error };
   const logger = pino({ level: "debug", base: null, serializers }, { write });
   return {
+    droppedLines: () => sink.droppedLines(),
     module: (name) => {
       const rank = levels.get(name) ?? levels.get("*") ?? ranks.info;
       return {
@@ -52,6 +68,16 @@ export function createLog(options: LogOptions): Logs {
       };
     },
   };
+}
+
+function standardSink(format: (json: string) => string): LogSink {
+  if (!isMainThread) return { write: sendThreadLines(), droppedLines: () => 0 };
+  const stdio = unblockStdio((lines) => {
+    const notice = { level: pinoWarn, time: Date.now(), module: "node", lines };
+    return format(JSON.stringify({ ...notice, msg: "log lines dropped" }));
+  });
+  receiveThreadLines(stdio.stdout);
+  return { write: (line) => stdio.stdout.write(line), droppedLines: () => stdio.droppedLines() };
 }
 
 /** The lowest rank that is written, by module. */

@@ -114,6 +114,7 @@ const lagResolutionMs = 10;
 export function createMetrics(options: {
   readonly namespace: string;
   readonly chainId: string;
+  readonly droppedLogLines?: () => number;
 }): MetricsRegistry {
   const registry = new Registry();
   registry.setDefaultLabels({ chain_id: options.chainId });
@@ -121,6 +122,7 @@ export function createMetrics(options: {
   const lag = monitorEventLoopDelay({ resolution: lagResolutionMs });
   lag.enable();
   registry.registerMetric(lagGauge(lag));
+  registry.registerMetric(droppedLinesCounter(options.droppedLogLines ?? (() => 0)));
   const named = (name: string, { help, labels = [] }: Definition) => ({
     name: `${options.namespace}_${name}`,
     help,
@@ -158,6 +160,18 @@ function lagGauge(lag: ReturnType<typeof monitorEventLoopDelay>): Gauge {
         this.set({ quantile: String(quantile) }, Math.max(0, lateMs) / 1000);
       }
       lag.reset();
+    },
+  });
+}
+
+function droppedLinesCounter(total: () => number): Counter {
+  return new Counter({
+    name: "pyralog_log_dropped_lines_total",
+    help: "Log lines that were dropped because their reader was too slow or gone.",
+    registers: [],
+    collect() {
+      this.reset();
+      this.inc(total());
     },
   });
 }

@@ -1,7 +1,4 @@
 import assert from "node:assert/strict";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
 import { describe, it } from "mocha";
 import { ChainError } from "@pyralog/chain/base";
 import { createLog, type LogOptions, type Logs } from "#io";
@@ -13,15 +10,10 @@ function linesOf(levels: string, write: (logs: Logs) => void): readonly unknown[
     .map((line): unknown => JSON.parse(line));
 }
 
-function textOf(options: Omit<LogOptions, "file">, write: (logs: Logs) => void): string {
-  const directory = mkdtempSync(join(tmpdir(), "pyralog-log-"));
-  try {
-    const file = join(directory, "logs", "node.log");
-    write(createLog({ ...options, file }));
-    return readFileSync(file, "utf8");
-  } finally {
-    rmSync(directory, { recursive: true, force: true });
-  }
+function textOf(options: LogOptions, write: (logs: Logs) => void): string {
+  const lines: string[] = [];
+  write(createLog(options, { write: (line) => void lines.push(line), droppedLines: () => 0 }));
+  return lines.join("");
 }
 
 function only(lines: readonly unknown[]): object {

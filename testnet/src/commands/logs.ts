@@ -20,6 +20,8 @@ export async function showLogs(
   if (!existsSync(path)) return `${options.node} has written nothing yet: ${path}`;
   const { size } = statSync(path);
   const end = readLogEnd(path, lines).map(shown).join("\n");
+  // The reader may leave at any time, as `head` does.
+  process.stdout.on("error", () => process.exit());
   if (!options.follow) return end;
   process.stdout.write(`${end}\n`);
   return follow(path, size);

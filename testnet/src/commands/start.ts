@@ -5,6 +5,7 @@
  */
 import { join } from "node:path";
 import { Command } from "commander";
+import { unblockStdio } from "@pyralog/node/log";
 import {
   explainDisk,
   lastLogLine,
@@ -52,6 +53,10 @@ export function startCommand(home: () => string): Command {
 }
 
 async function runNetwork(options: StartOptions): Promise<void> {
+  // A reader that stalls or goes away must neither freeze nor end the network.
+  unblockStdio((lines) =>
+    options.json ? `${JSON.stringify({ event: "dropped", lines })}\n` : `${lines} lines dropped.\n`,
+  );
   const stop = new StopSignal();
   let isAnnounced = false;
   const session = await Session.start({
