@@ -197,7 +197,8 @@ async function read(messages: readonly Reads[]): Promise<readonly (readonly stri
   await answerReads(door, {
     ...aCaller,
     receive: () => Promise.resolve(said.shift()),
-    send: ({ replies }) => {
+    send: (sent) => {
+      const { replies } = sent instanceof Uint8Array ? etcd.bulkReadRepliesWire.decode(sent) : sent;
       heard.push(replies.map(({ kvs }) => kvs.map(({ value }) => textFromBytes(value)).join()));
       return Promise.resolve();
     },

@@ -16,19 +16,19 @@ export type Methods = Readonly<Record<string, Method>>;
 
 export function unary<Request, Response>(
   wires: { readonly request: Message<Request>; readonly response: Message<Response> },
-  run: (request: Request, caller: Caller) => Promise<Response>,
+  run: (request: Request, caller: Caller) => Promise<Response | Uint8Array>,
 ): Method {
   return {
     kind: "unary",
     answer: async (bytes, caller) =>
-      wires.response.encode(await run(decoded(wires.request, bytes), caller)),
+      encoded(wires.response, await run(decoded(wires.request, bytes), caller)),
   };
 }
 
 /** A call whose messages have their types. */
 export interface StreamCall<Request, Response> extends Caller {
   receive(): Promise<Request | undefined>;
-  send(response: Response): Promise<void>;
+  send(response: Response | Uint8Array): Promise<void>;
 }
 
 export function streaming<Request, Response>(
@@ -57,10 +57,15 @@ export function streaming<Request, Response>(
           const bytes = await call.receive();
           return bytes === undefined ? undefined : decoded(wires.request, bytes);
         },
-        send: (response) => call.send(wires.response.encode(response)),
+        send: (response) => call.send(encoded(wires.response, response)),
       });
     },
   };
+}
+
+/** A method may give its response as bytes, if it has encoded a large one in steps. */
+function encoded<Response>(wire: Message<Response>, response: Response | Uint8Array): Uint8Array {
+  return response instanceof Uint8Array ? response : wire.encode(response);
 }
 
 function decoded<Request>(wire: Message<Request>, bytes: Uint8Array): Request {
