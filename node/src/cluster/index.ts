@@ -10,6 +10,7 @@ export type { PreparedPart } from "./across/prepared-part.ts";
 export { alarmType, type Alarms } from "./alarms.ts";
 export { nobody, type Identity } from "./auth/access.ts";
 export type { Auth } from "./auth/auth.ts";
+export { tokenLimits } from "./auth/tokens.ts";
 export { bulkLimits, checkBulkBatch } from "./bulk-writes.ts";
 export type {
   ClusterBackend,

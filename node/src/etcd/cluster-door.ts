@@ -16,6 +16,7 @@ import {
 import type { Caller } from "./grpc/index.ts";
 import { inTime } from "./in-time.ts";
 import { etcdLimits as limits } from "./limits.ts";
+import { TokenRenewals } from "./token-renewals.ts";
 import { WatchQuota } from "./watch-quota.ts";
 
 export interface DoorOptions {
@@ -31,26 +32,35 @@ export class ClusterDoor {
   readonly backend: ClusterBackend;
   readonly nowSecond: () => number;
   readonly watchQuota: WatchQuota = new WatchQuota();
+  readonly #tokens: TokenRenewals;
 
   constructor({ backend, nowSecond }: DoorOptions) {
     this.backend = backend;
     this.nowSecond = nowSecond;
+    this.#tokens = new TokenRenewals(backend);
   }
 
   /** By its token, or by the certificate it showed. Nobody where it gave neither. */
   identityOf(caller: Caller): Identity {
     const { auth } = this.backend.machine;
     if (!auth.isEnabled) return nobody;
-    const token = caller.header("token") ?? caller.header("authorization");
+    const token = tokenOf(caller);
     if (token === undefined) {
       const { commonName } = caller;
       return commonName === undefined
         ? nobody
         : { username: commonName, authRevision: auth.revision };
     }
-    const username = auth.userOfToken(token.replace(/^Bearer /, ""), this.nowSecond());
+    const username = this.#tokens.use(token, this.nowSecond());
     if (username === undefined) throw new ClusterError("AUTH_TOKEN_INVALID");
     return { username, authRevision: auth.revision };
+  }
+
+  /** Counts as a use of the caller's token. False if it gave one that is not valid here. */
+  renewToken(caller: Caller): boolean {
+    const token = tokenOf(caller);
+    if (token === undefined || !this.backend.machine.auth.isEnabled) return true;
+    return this.#tokens.use(token, this.nowSecond()) !== undefined;
   }
 
   /** Anybody, as long as it is somebody. */
@@ -99,6 +109,10 @@ export class ClusterDoor {
     const { machine } = this.backend;
     return { clusterId, memberId, revision: BigInt(revision ?? machine.revision), raftTerm };
   }
+}
+
+function tokenOf(caller: Caller): string | undefined {
+  return (caller.header("token") ?? caller.header("authorization"))?.replace(/^Bearer /, "");
 }
 
 export function refuse(error: ClusterError | undefined): void {

@@ -14,10 +14,12 @@ const learnerPaths: ReadonlySet<string> = new Set([
 export function guarded(methods: Methods, door: ClusterDoor): Methods {
   const leaderWatch = new LeaderWatch(door);
   const entries = Object.entries(methods).map(([path, method]) => {
-    const check = (caller: Caller): void => {
+    const check = (caller: Caller): Promise<void> | undefined => {
       const { isLearner, leader } = door.backend.status();
       if (isLearner && !learnerPaths.has(path)) throw new ClusterError("LEARNER_UNSUPPORTED");
       if (leader === 0n && wantsLeader(caller)) throw new ClusterError("NO_LEADER");
+      // Another member may have issued or renewed the token a moment ago.
+      return door.renewToken(caller) ? undefined : door.readBarrier();
     };
     return [path, checked(method, { check, leaderWatch })] as const;
   });
@@ -31,14 +33,17 @@ function wantsLeader(caller: Caller): boolean {
 
 function checked(
   method: Method,
-  guard: { readonly check: (caller: Caller) => void; readonly leaderWatch: LeaderWatch },
+  guard: {
+    readonly check: (caller: Caller) => Promise<void> | undefined;
+    readonly leaderWatch: LeaderWatch;
+  },
 ): Method {
   const { check, leaderWatch } = guard;
   if (method.kind === "unary") {
     return {
       kind: "unary",
       answer: async (request, caller) => {
-        check(caller);
+        await check(caller);
         return await method.answer(request, caller);
       },
     };
@@ -46,7 +51,7 @@ function checked(
   return {
     kind: "stream",
     serve: async (call) => {
-      check(call);
+      await check(call);
       if (wantsLeader(call)) await leaderWatch.during(call, () => method.serve(call));
       else await method.serve(call);
     },

@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
+import { setImmediate } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { etcd } from "@pyralog/chain/codec";
 import { LoneCluster } from "../../../testnet/test/kit/lone-cluster.ts";
+import { ClusterError } from "../../src/cluster/index.ts";
 import { ClusterDoor } from "../../src/etcd/cluster-door.ts";
 import type { Caller } from "../../src/etcd/grpc/index.ts";
+import { guarded } from "../../src/etcd/guards.ts";
 import { authMethods } from "../../src/etcd/services/auth.ts";
 
 const invalid = {
@@ -54,10 +57,50 @@ describe("a token", () => {
     assert.equal((await door.propose({ put }, aCaller({ token }))).revision, 2);
   });
 
-  it("AUTH_TOKEN_INVALID: lasts five minutes", () => {
-    nowSecond += 300;
-    assert.equal(door.identityOf(aCaller({ token })).username, "root");
-    nowSecond += 1;
-    assert.throws(() => door.identityOf(aCaller({ token })), invalid);
+  const userAt = (member: ClusterDoor): string => member.identityOf(aCaller({ token })).username;
+
+  it("AUTH_TOKEN_INVALID: ends after five minutes without use", () => {
+    nowSecond += 301;
+    assert.throws(() => userAt(door), invalid);
+  });
+
+  it("AUTH_TOKEN_INVALID: lasts at every member while it is used at one, and no longer", () => {
+    const other = new ClusterDoor({ backend, nowSecond: () => nowSecond });
+    for (const member of [door, other]) {
+      nowSecond += 300;
+      assert.equal(userAt(member), "root");
+    }
+    nowSecond += 311;
+    for (const member of [door, other]) assert.throws(() => userAt(member), invalid);
+  });
+
+  it("costs one log entry in ten seconds, however often it is used", async () => {
+    const before = backend.status().raftIndex;
+    for (let use = 0; use < 330; use++) {
+      if (use % 10 === 0) nowSecond++;
+      userAt(door);
+      await setImmediate();
+    }
+    assert.equal(backend.status().raftIndex - before, 3n);
+  });
+
+  it("lasts at the member where it is used while the cluster has no leader", async () => {
+    backend.propose = () => Promise.reject(new ClusterError("NO_LEADER"));
+    for (let use = 0; use < 3; use++) {
+      nowSecond += 300;
+      assert.equal(userAt(door), "root");
+      await setImmediate();
+    }
+  });
+
+  it("is accepted by a member that has not applied its issue yet", async () => {
+    const simpleToken = `${nowSecond}.${"b".repeat(22)}`;
+    backend.readBarrier = async () => {
+      await backend.propose({ authenticate: { name: "root", password: "", simpleToken } });
+    };
+    const method = guarded(authMethods(door), door)["/etcdserverpb.Auth/UserList"];
+    assert.ok(method?.kind === "unary");
+    const answer = await method.answer(new Uint8Array(0), aCaller({ token: simpleToken }));
+    assert.deepEqual(etcd.authUserListResponseWire.decode(answer).users, ["root"]);
   });
 });

@@ -60,6 +60,15 @@ export const internalAuthenticateRequestWire = message("etcdserverpb.InternalAut
 });
 export type InternalAuthenticateRequest = MessageValue<typeof internalAuthenticateRequestWire>;
 
+/** Renews tokens: the age of each is counted from its second, since the Unix epoch. */
+const tokensUsedWire = message("pyralog.cluster.TokensUsed", {
+  uses: repeated(
+    1,
+    message("pyralog.cluster.TokenUse", { token: string(1), second: safeUint64(2) }),
+  ),
+});
+export type TokensUsed = MessageValue<typeof tokensUsedWire>;
+
 export const outsideOperationWire = message("pyralog.cluster.OutsideOperation", {
   key: bytes(1),
   value: bytes(2),
@@ -144,6 +153,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   reserveIds: optional(10001, reserveIdsWire),
   bulkBatch: optional(10002, packedBatchWire),
   partitions: optional(10003, partitionsRequestWire),
+  authTokensUsed: optional(10008, tokensUsedWire),
   chainHeight: optional(10010, chainHeightWire),
   changeGrant: optional(10011, changeGrantWire),
   skipBlocks: optional(10012, skipBlocksRequestWire),

@@ -11,6 +11,7 @@ const revisionName = "auth/revision";
 const userPrefix = "auth/user/";
 const rolePrefix = "auth/role/";
 const tokenPrefix = "auth/token/";
+const tokenUsePrefix = "auth/token-use/";
 
 /** Who may do everything, and by which role. */
 export const root = "root";
@@ -97,7 +98,18 @@ export class AuthState {
     this.#store.set(tokenPrefix + token, bytesFromText(user));
   }
 
+  /** The second of its last renewal, if it had one. */
+  tokenUse(token: string): number | undefined {
+    const stored = this.#store.get(tokenUsePrefix + token);
+    return stored === undefined ? undefined : Number(textFromBytes(stored));
+  }
+
+  putTokenUse(token: string, second: number): void {
+    this.#store.set(tokenUsePrefix + token, bytesFromText(String(second)));
+  }
+
   deleteToken(token: string): void {
+    if (this.tokenUse(token) !== undefined) this.#store.delete(tokenUsePrefix + token);
     this.#store.delete(tokenPrefix + token);
   }
 }

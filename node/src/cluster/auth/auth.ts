@@ -11,7 +11,7 @@ import { Access, nobody, type Identity } from "./access.ts";
 import { AuthState, root } from "./auth-state.ts";
 import { checkAccess } from "./request-access.ts";
 import { addRole, deleteRole, getRole, grantPermission, revokePermission } from "./roles.ts";
-import { issuedSecondOf, removeOldTokens, tokenLimits } from "./tokens.ts";
+import { issuedSecondOf, removeOldTokens, renewTokens, usedSecondOf } from "./tokens.ts";
 import { addUser, changePassword, deleteUser, done, grantRole, revokeRole } from "./users.ts";
 
 type Answer = Result<AuthResponse, ClusterError>;
@@ -42,11 +42,10 @@ export class Auth {
       : textFromBytes(user.password);
   }
 
-  /** Whose token it is, unless it is too old by now or none of ours. */
-  userOfToken(token: string, nowSecond: number): string | undefined {
-    const issued = issuedSecondOf(token);
-    if (issued === undefined || issued + tokenLimits.ageSecondsMax < nowSecond) return undefined;
-    return this.#state.userOfToken(token);
+  /** Whose token it is, and the second from which its age is counted. It may have expired. */
+  token(token: string): { readonly user: string; readonly usedSecond: number } | undefined {
+    const user = this.#state.userOfToken(token);
+    return user === undefined ? undefined : { user, usedSecond: usedSecondOf(this.#state, token) };
   }
 
   /** The store holds what a load brought. */
@@ -70,9 +69,15 @@ export class Auth {
 
   /** One of the `auth*` requests. */
   apply(request: etcd.InternalRaftRequest): Answer {
-    const who = request.header ?? nobody;
-    const { authenticate, authUserGet, authRoleGet } = request;
+    const { authenticate, authTokensUsed } = request;
     if (authenticate !== undefined) return this.#authenticate(authenticate);
+    if (authTokensUsed === undefined) return this.#applyAs(request.header ?? nobody, request);
+    renewTokens(this.#state, authTokensUsed);
+    return ok(done);
+  }
+
+  #applyAs(who: Identity, request: etcd.InternalRaftRequest): Answer {
+    const { authUserGet, authRoleGet } = request;
     const refusal = this.access.administer(who);
     if (authUserGet !== undefined) {
       const isOwn = authUserGet.name === who.username;

@@ -1,28 +1,57 @@
 /**
- * What a client shows instead of its password: the second of its issue, and chance. A token is in
- * the log and so valid at every member, until it is too old by the clock of whoever is asked.
+ * What a client shows instead of its password: the second of its issue, and random bytes. A token
+ * and its renewals are in the log, so it is valid at every member until it has been unused for too
+ * long by the clock of the member that is asked.
  */
+import type { etcd } from "@pyralog/chain/codec";
 import type { AuthState } from "./auth-state.ts";
 
-export const tokenLimits = { ageSecondsMax: 300, tokensMax: 10_000 } as const;
+export const tokenLimits = {
+  /** Without use. */
+  ageSecondsMax: 300,
+  /** A use is recorded this far ahead, so that a busy token costs one log entry in this time. */
+  renewalSeconds: 10,
+  tokensMax: 10_000,
+} as const;
 
 const pattern = /^(?<issued>\d{10})\.[\w-]{16,64}$/;
 
-/** Nothing where the text is no token. */
+/** Returns undefined if the text is no token. */
 export function issuedSecondOf(token: string): number | undefined {
   const issued = pattern.exec(token)?.groups?.["issued"];
   return issued === undefined ? undefined : Number(issued);
 }
 
-/** Removes what is too old beside the newest, and the oldest where there are too many. */
-export function removeOldTokens(state: AuthState, newestSecond: number): void {
-  const tokens = state.tokens();
-  const surplus = tokens.length - tokenLimits.tokensMax;
-  for (const [index, { token }] of tokens.entries()) {
-    const isOld = (issuedSecondOf(token) ?? 0) + tokenLimits.ageSecondsMax < newestSecond;
-    if (!isOld && index >= surplus) return;
-    state.deleteToken(token);
+/** The second from which the token's age is counted. */
+export function usedSecondOf(state: AuthState, token: string): number {
+  return state.tokenUse(token) ?? issuedSecondOf(token) ?? 0;
+}
+
+/** A renewal neither brings back a revoked token nor shortens the life of one. */
+export function renewTokens(state: AuthState, { uses }: etcd.TokensUsed): void {
+  for (const { token, second } of uses) {
+    const isKnown = state.userOfToken(token) !== undefined;
+    if (isKnown && second > usedSecondOf(state, token)) state.putTokenUse(token, second);
   }
+}
+
+/** Removes the expired tokens, and the least recently used one if there are too many. */
+export function removeOldTokens(state: AuthState, nowSecond: number): void {
+  let oldest: { readonly token: string; readonly second: number } | undefined;
+  const tokens = state.tokens();
+  let count = tokens.length;
+  for (const { token } of tokens) {
+    const second = usedSecondOf(state, token);
+    if (second + tokenLimits.ageSecondsMax < nowSecond) {
+      state.deleteToken(token);
+      count--;
+      continue;
+    }
+    if (oldest === undefined || second < oldest.second) oldest = { token, second };
+    // Tokens come in the order of issue, so none after one without a renewal was used earlier.
+    if (state.tokenUse(token) === undefined) break;
+  }
+  if (oldest !== undefined && count > tokenLimits.tokensMax) state.deleteToken(oldest.token);
 }
 
 export function removeTokensOf(state: AuthState, name: string): void {

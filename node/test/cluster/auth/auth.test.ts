@@ -222,14 +222,30 @@ function authenticate(users: Users, simpleToken: string): string {
   return users.ask({ authenticate: { name: "mia", password: "", simpleToken } });
 }
 
+function renew(users: Users, use: etcd.TokensUsed["uses"][number]): void {
+  assert.equal(users.ask({ authTokensUsed: { uses: [use] } }), "ok");
+}
+
 describe("tokens", () => {
-  it("stand for their user until they are too old", () => {
+  it("stand for their user, and age from their issue or their latest renewal", () => {
     const users = withReader();
     assert.equal(authenticate(users, token(second)), "ok");
-    const last = second + tokenLimits.ageSecondsMax;
-    assert.equal(users.auth.userOfToken(token(second), last), "mia");
-    assert.equal(users.auth.userOfToken(token(second), last + 1), undefined);
-    assert.equal(users.auth.userOfToken(token(second, "another-one-of-it"), second), undefined);
+    assert.deepEqual(users.auth.token(token(second)), { user: "mia", usedSecond: second });
+    for (const later of [20, 10]) renew(users, { token: token(second), second: second + later });
+    assert.equal(users.auth.token(token(second))?.usedSecond, second + 20);
+    const unknown = token(second, "another-one-of-it");
+    renew(users, { token: unknown, second: second + 20 });
+    assert.equal(users.auth.token(unknown), undefined);
+  });
+
+  it("outlive younger ones that are not used", () => {
+    const users = withReader();
+    const [used, unused] = [token(second), token(second + 1)];
+    for (const one of [used, unused]) authenticate(users, one);
+    renew(users, { token: used, second: second + 200 });
+    authenticate(users, token(second + 400));
+    assert.equal(users.auth.token(used)?.user, "mia");
+    assert.equal(users.auth.token(unused), undefined);
   });
 
   it("end with their user's password, and all with authentication", () => {
@@ -238,17 +254,17 @@ describe("tokens", () => {
     authenticate(users, token(second));
     const changed = { name: "mia", password: "", hashedPassword: "new" };
     users.ask({ authUserChangePassword: changed }, root);
-    assert.equal(users.auth.userOfToken(token(second), second), undefined);
+    assert.equal(users.auth.token(token(second)), undefined);
     authenticate(users, token(second));
     users.ask({ authDisable: {} }, users.as("root"));
-    assert.equal(users.auth.userOfToken(token(second), second), undefined);
+    assert.equal(users.auth.token(token(second)), undefined);
   });
 
   it("are forgotten when a newer one makes them too old", () => {
     const users = withReader();
     authenticate(users, token(second));
     authenticate(users, token(second + tokenLimits.ageSecondsMax + 1));
-    assert.equal(users.auth.userOfToken(token(second), second), undefined);
+    assert.equal(users.auth.token(token(second)), undefined);
   });
 
   it("are given to nobody without a password, and only in their own form", () => {
