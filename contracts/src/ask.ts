@@ -1,35 +1,12 @@
 /** Calls that nobody signs and that change nothing, and the least gas with which they succeed. */
-import { createLegacyTx, getMinimumGasLimit, type LegacyTx } from "@ethereumjs/tx";
-import type { Common } from "@ethereumjs/common";
-import { Address as EthereumAddress } from "@ethereumjs/util";
-import type { RunTxResult } from "@ethereumjs/vm";
-import type { Work } from "@pyralog/chain/base";
-import { QueryError, type Context, type Overlay } from "@pyralog/chain/execution";
-import type { Address } from "@pyralog/chain/types";
-import type { Executor } from "./executor.ts";
+import type { EVM } from "@ethereumjs/evm";
+import { getMinimumGasLimit } from "@ethereumjs/tx";
+import { emptyBytes, type Work } from "@pyralog/chain/base";
+import { adaptEvm } from "./call-evm.ts";
+import type { CallSetup } from "./call-setup.ts";
+import { unsignedTransaction } from "./call-transaction.ts";
 import { limits } from "./limits.ts";
-import { baseFeeOf } from "./prices.ts";
 import { failureText } from "./words.ts";
-
-/** As it was asked, in this chain's terms. */
-export interface Question {
-  readonly from: Address;
-  /** Nothing where a contract is made. */
-  readonly to: Address | undefined;
-  readonly data: Uint8Array;
-  readonly value: bigint;
-  readonly gas: bigint;
-  readonly price: bigint;
-}
-
-export interface Asking {
-  readonly executor: Executor;
-  readonly rules: Common;
-  readonly context: Context;
-  readonly overlay: Overlay;
-  readonly balance: bigint;
-  readonly nonce: bigint;
-}
 
 export interface Outcome {
   readonly returned: Uint8Array;
@@ -38,22 +15,35 @@ export interface Outcome {
   readonly error: string;
 }
 
-export function* askCall(question: Question, asking: Asking): Work<Outcome> {
-  return (yield* tryOut(question, asking)).outcome;
+interface Attempt {
+  readonly outcome: Outcome;
+  /** Before refunds: the gas limit has to be at least this. */
+  readonly used: bigint;
+}
+
+const insufficientFunds = "insufficient funds for gas * price + value";
+const outOfGas = /out of gas$|^intrinsic gas too low/;
+
+export function* askCall(setup: CallSetup): Work<Outcome> {
+  const { gas: named } = setup.call;
+  const gas = named === undefined ? allowanceOf(setup) : least(named, limits.blockGas);
+  const { outcome } = yield* attempt(setup, gas);
+  return gas === named ? outcome : explained(outcome, { setup, gas });
 }
 
 /**
  * What the whole of it used is nearly always enough. Where it is not, a call inside wanted more to
- * be left than it used (EIP-150), and the rest is found by halves.
+ * be left than it used (EIP-150), and the rest is found by bisection.
  * @yields while it runs
  */
-export function* askEstimate(question: Question, asking: Asking): Work<Outcome> {
-  const first = yield* tryOut(question, asking);
-  if (first.outcome.error !== "") return first.outcome;
-  let [low, high] = [first.used, question.gas];
+export function* askEstimate(setup: CallSetup): Work<Outcome> {
+  let high = least(allowanceOf(setup), setup.call.gas ?? setup.block.header.gasLimit);
+  const first = yield* attempt(setup, high);
+  if (first.outcome.error !== "") return explained(first.outcome, { setup, gas: high });
+  let low = first.used;
   let spent = 0n;
   for (let gas = low; gas < high; gas = middle(low, high)) {
-    const { outcome } = yield* tryOut({ ...question, gas }, asking);
+    const { outcome } = yield* attempt(setup, gas);
     if (outcome.error === "") high = gas;
     else low = gas + 1n;
     spent += gas;
@@ -65,71 +55,65 @@ export function* askEstimate(question: Question, asking: Asking): Work<Outcome> 
 
 /** Near the lower end at first: most of what is missing is a 64th. */
 function middle(low: bigint, high: bigint): bigint {
-  const near = low + low / 32n + 2400n;
-  const half = (low + high) / 2n;
-  return near < half ? near : half;
+  return least(low + low / 32n + 2400n, (low + high) / 2n);
 }
 
-function* tryOut(
-  question: Question,
-  asking: Asking,
-): Work<{ readonly outcome: Outcome; readonly used: bigint }> {
-  const { executor, context, overlay } = asking;
-  const refused = faultOf(question, asking);
-  const transaction = unsigned(question, asking);
-  const least = getMinimumGasLimit(transaction);
-  if (refused !== undefined || question.gas < least) {
-    const error = refused ?? `intrinsic gas too low: have ${question.gas}, want ${least}`;
-    return { outcome: { returned: new Uint8Array(0), gas: 0n, error }, used: 0n };
-  }
+/** As much gas as the sender can pay for, up to a block's. */
+function allowanceOf({ call, balance }: CallSetup): bigint {
+  if (call.feeMax === 0n || balance < call.value) return limits.blockGas;
+  return least((balance - call.value) / call.feeMax, limits.blockGas);
+}
+
+/** Says which limit the gas ran into. */
+function explained(
+  outcome: Outcome,
+  { setup, gas }: { readonly setup: CallSetup; readonly gas: bigint },
+): Outcome {
+  if (!outOfGas.test(outcome.error)) return outcome;
+  const isUnaffordable = gas < limits.blockGas && gas === allowanceOf(setup);
+  const cause = isUnaffordable ? insufficientFunds : outcome.error;
+  return { ...outcome, error: `${cause}: gas required exceeds allowance (${gas})` };
+}
+
+function* attempt(setup: CallSetup, gas: bigint): Work<Attempt> {
+  const { call, executor, context, overlay } = setup;
+  const fault = faultOf(setup, gas);
+  if (fault !== undefined) return refused(fault);
+  const transaction = unsignedTransaction(call, { ...setup, gas });
+  const minimum = getMinimumGasLimit(transaction);
+  if (gas < minimum) return refused(`intrinsic gas too low: have ${gas}, want ${minimum}`);
+  const { header } = setup.block;
+  // What the transaction is checked against. Contracts see `header` itself (call-evm.ts).
+  const baseFeePerGas = call.feeMax === 0n ? 0n : header.baseFeePerGas;
+  const block = { ...header, baseFeePerGas, gasLimit: limits.blockGas };
+  const adapt = (evm: EVM): (() => void) => adaptEvm(evm, setup);
   const mark = overlay.mark();
-  // A question without a price is asked in a block without one, as geth has it.
-  const baseFee = question.price === 0n ? 0n : baseFeeOf(context.block.chain.gasPriceMin);
-  const block = executor.blockFor(context, baseFee);
-  const on = { context, overlay, told: context.events, block, asker: question.from };
-  const result = yield* executor.run(transaction, on);
+  const on = { context, overlay, told: context.events, block, asker: call.from, adapt };
+  const { execResult, totalGasSpent } = yield* executor.run(transaction, on);
   overlay.revert(mark);
-  return { outcome: outcomeOf(result), used: usedBy(result, { transaction, least }) };
+  const error = failureText(execResult.exceptionError);
+  const used = execResult.executionGasUsed + transaction.getIntrinsicGas();
+  return {
+    outcome: { returned: execResult.returnValue, gas: totalGasSpent, error },
+    used: used > minimum ? used : minimum,
+  };
 }
 
-function outcomeOf({ execResult, totalGasSpent }: RunTxResult): Outcome {
-  const { returnValue: returned, exceptionError } = execResult;
-  return { returned, gas: totalGasSpent, error: failureText(exceptionError) };
-}
-
-/** Before anything was given back: so much had to be there. */
-function usedBy(
-  { execResult }: RunTxResult,
-  of: { readonly transaction: LegacyTx; readonly least: bigint },
-): bigint {
-  const used = execResult.executionGasUsed + of.transaction.getIntrinsicGas();
-  return used > of.least ? used : of.least;
-}
-
-function faultOf(question: Question, { balance, context }: Asking): string | undefined {
-  const { price, value, gas } = question;
-  const base = baseFeeOf(context.block.chain.gasPriceMin);
-  if (price > 0n && price < base) {
-    return `max fee per gas less than block base fee: maxFeePerGas: ${price}, baseFee: ${base}`;
+function faultOf({ call, balance, block }: CallSetup, gas: bigint): string | undefined {
+  const { feeMax, value } = call;
+  const base = block.header.baseFeePerGas;
+  if (feeMax > 0n && feeMax < base) {
+    return `max fee per gas less than block base fee: maxFeePerGas: ${feeMax}, baseFee: ${base}`;
   }
-  const cost = price * gas + value;
-  if (balance >= cost) return undefined;
-  return `insufficient funds for gas * price + value: have ${balance} want ${cost}`;
+  // The price of one unit at least, so that no price beyond 2^256 gets through with no gas.
+  const cost = feeMax * (gas > 0n ? gas : 1n) + value;
+  return balance >= cost ? undefined : `${insufficientFunds}: have ${balance} want ${cost}`;
 }
 
-/** As if the asker had signed. */
-function unsigned(question: Question, { rules, nonce }: Asking): LegacyTx {
-  const { from, to, data, value, gas: gasLimit, price: gasPrice } = question;
-  const receiver = to === undefined ? {} : { to: new EthereumAddress(to) };
-  try {
-    const transaction = createLegacyTx(
-      { nonce, gasPrice, gasLimit, value, data, ...receiver },
-      { common: rules, freeze: false },
-    );
-    transaction.getSenderAddress = () => new EthereumAddress(from);
-    return transaction;
-  } catch (error) {
-    if (!(error instanceof Error)) throw error;
-    throw new QueryError("InvalidArgument", error.message);
-  }
+function refused(error: string): Attempt {
+  return { outcome: { returned: emptyBytes, gas: 0n, error }, used: 0n };
+}
+
+function least(one: bigint, other: bigint): bigint {
+  return one < other ? one : other;
 }

@@ -88,7 +88,10 @@ export function latestHead(
 }
 
 /** The latest block's state is known now, and with it its header and its hash. */
-export function completeHead(context: BlockContext, facts: HeaderFacts): void {
+export function completeHead(
+  context: Pick<BlockContext, "store" | "block" | "events" | "appHash">,
+  facts: HeaderFacts,
+): void {
   const { store, block, events, appHash: stateRoot } = context;
   const number = block.height - 1n;
   // The module's first block has a parent too, whatever that was.

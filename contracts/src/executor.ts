@@ -20,7 +20,7 @@ import { headOf, recordRun } from "./block-record.ts";
 import type { ContractGround } from "./contract-state.ts";
 import { headerOf, type Header } from "./header.ts";
 import { machineClass } from "./load-evm.ts";
-import type { Machine } from "./machine.ts";
+import type { Machine, MachineRun } from "./machine.ts";
 import type { NativeContract } from "./native-contract.ts";
 import { outcomeOf } from "./outcome.ts";
 import { baseFeeOf } from "./prices.ts";
@@ -81,6 +81,7 @@ export class Executor {
     transaction: TypedTransaction,
     on: Pick<ContractGround, "context" | "overlay" | "told" | "asker"> & {
       readonly block?: Header;
+      readonly adapt?: MachineRun["adapt"];
     },
   ): Work<RunTxResult> {
     const { accounts, coins, isSendEnabled } = this.#services;
@@ -90,7 +91,7 @@ export class Executor {
     const { block = this.#blockIn(on.context) } = on;
     const ground = { ...on, accounts, coins, isClosed, keccak256 };
     const machine = this.#idle.pop() ?? (yield* this.#create());
-    const result = yield* machine.run({ transaction, header: block, ground });
+    const result = yield* machine.run({ transaction, header: block, ground, adapt: on.adapt });
     // One that has thrown may be in the middle of something: it is not used again.
     if (this.#idle.length < idleMax) this.#idle.push(machine);
     return result;

@@ -1,4 +1,5 @@
 /** Solidity contracts as a module: the same accounts, the same token, the same blocks. */
+export { callBlocks, callWire, type CallRequest } from "./call-wire.ts";
 export { ethereumChainId } from "./chain-id.ts";
 export { loadEvm } from "./load-evm.ts";
 export type { NativeCall, NativeContract, NativeFunction } from "./native-contract.ts";

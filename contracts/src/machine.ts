@@ -4,7 +4,7 @@
  */
 import { createBlock, type Block, type HeaderData } from "@ethereumjs/block";
 import type { Common } from "@ethereumjs/common";
-import { createEVM, paramsEVM, type EVMMockBlockchainInterface } from "@ethereumjs/evm";
+import { createEVM, paramsEVM, type EVM, type EVMMockBlockchainInterface } from "@ethereumjs/evm";
 import type { TypedTransaction } from "@ethereumjs/tx";
 import { createVM, runTx, type RunTxResult, type VM } from "@ethereumjs/vm";
 import { defined, type Work } from "@pyralog/chain/base";
@@ -20,6 +20,8 @@ export interface MachineRun {
   readonly transaction: TypedTransaction;
   readonly header: HeaderData;
   readonly ground: ContractGround;
+  /** Changes the EVM for one call or estimate, and returns the function that undoes it. */
+  readonly adapt?: ((evm: EVM) => () => void) | undefined;
 }
 
 /** The EVM asks it for the hashes of earlier blocks, and for nothing else. */
@@ -46,13 +48,15 @@ class Blocks implements EVMMockBlockchainInterface {
 
 export class Machine {
   readonly #vm: VM;
+  readonly #evm: EVM;
   readonly #state: ContractState;
   readonly #turns: Turns;
   /** The transactions of a block share one header. */
   readonly #blocks = new WeakMap<HeaderData, Block>();
 
-  private constructor(parts: { vm: VM; state: ContractState; turns: Turns }) {
+  private constructor(parts: { vm: VM; evm: EVM; state: ContractState; turns: Turns }) {
     this.#vm = parts.vm;
+    this.#evm = parts.evm;
     this.#state = parts.state;
     this.#turns = parts.turns;
   }
@@ -89,7 +93,7 @@ export class Machine {
         calls.announce(message),
       );
       const vm = await createVM({ common: rules, stateManager: state, evm });
-      return new Machine({ vm, state, turns });
+      return new Machine({ vm, evm, state, turns });
     });
   }
 
@@ -97,16 +101,19 @@ export class Machine {
    * @throws where the transaction may not run at all: then it has changed nothing.
    * @yields while it runs
    */
-  *run({ transaction: tx, header, ground }: MachineRun): Work<RunTxResult> {
+  *run({ transaction: tx, header, ground, adapt }: MachineRun): Work<RunTxResult> {
     const block = this.#blockOf(header);
     const state = this.#state;
     state.begin(ground);
+    const undo = adapt?.(this.#evm);
     try {
       const run = runTx.bind(undefined, this.#vm, { tx, block, skipHardForkValidation: true });
       const result = yield* this.#turns.run(run);
       if (state.failure === undefined) return result;
     } catch (error) {
       if (state.failure === undefined) throw error;
+    } finally {
+      undo?.();
     }
     throw state.failure.error;
   }

@@ -1,8 +1,7 @@
 /** What is asked of contracts, most of it by the node's Ethereum JSON-RPC. */
 import type { Common } from "@ethereumjs/common";
-import { defined, emptyBytes, type Work } from "@pyralog/chain/base";
+import { emptyBytes, type Work } from "@pyralog/chain/base";
 import {
-  amountFromText,
   defineQuery,
   defineWalkingQuery,
   QueryError,
@@ -12,17 +11,19 @@ import {
   type QueryContext,
   type QueryMethod,
 } from "@pyralog/chain/execution";
-import { createAddress, type Address } from "@pyralog/chain/types";
-import { askCall, askEstimate, type Asking, type Question } from "./ask.ts";
+import type { Address } from "@pyralog/chain/types";
+import { askCall, askEstimate, type Outcome } from "./ask.ts";
 import { latestHead } from "./block-record.ts";
+import { setUpCall, type CallSetup } from "./call-setup.ts";
+import { callBlocks, type CallRequest } from "./call-wire.ts";
 import { readCode } from "./code.ts";
 import type { Executor } from "./executor.ts";
 import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { readHeader } from "./headers.ts";
 import { limits } from "./limits.ts";
-import { quietContext } from "./quiet-context.ts";
+import { addressFrom, invalid } from "./query-fields.ts";
 import { slotKey } from "./state-keys.ts";
-import { queryWires, type CallRequest } from "./wire.ts";
+import { queryWires } from "./wire.ts";
 
 export interface QueryServices {
   readonly accounts: AccountKeeper;
@@ -68,7 +69,10 @@ export function contractQueries(services: QueryServices): readonly QueryMethod[]
     defineWalkingQuery({
       path: `${service}/Estimate`,
       wires: Estimate,
-      answer: (context, request) => ask(askEstimate, { context, request, services }),
+      answer(context, given) {
+        const block = given.block === callBlocks.unspecified ? callBlocks.next : given.block;
+        return ask(askEstimate, { context, request: { ...given, block }, services });
+      },
     }),
     defineQuery({
       path: `${service}/Header`,
@@ -100,44 +104,12 @@ function fundsOf(
   return { balance, nonce: services.accounts.get(store, address)?.sequence ?? 0n };
 }
 
-function ask<Outcome>(
-  how: (question: Question, asking: Asking) => Work<Outcome>,
-  asked: Asked & { readonly request: CallRequest },
+function* ask(
+  how: (setup: CallSetup) => Work<Outcome>,
+  { context: query, request, services }: Asked & { readonly request: CallRequest },
 ): Work<Outcome> {
-  const { context, request, services } = asked;
-  const question = questionFrom(request);
-  const { context: trial, overlay } = defined(context.trial, "clients can try things out")();
-  const { rules, executor } = services.of(context.block.chain);
-  const funds = fundsOf(question.from, asked);
-  return how(question, {
-    rules,
-    executor,
-    context: quietContext(trial, overlay),
-    overlay,
-    ...funds,
-  });
-}
-
-function questionFrom({ from, to, data, value, gas, price }: CallRequest): Question {
-  return {
-    from: from.length === 0 ? createAddress(new Uint8Array(20)) : addressFrom(from),
-    to: to.length === 0 ? undefined : addressFrom(to),
-    data,
-    value: amountFrom(value),
-    gas: gas === 0n || gas > limits.blockGas ? limits.blockGas : gas,
-    price: amountFrom(price),
-  };
-}
-
-function addressFrom(bytes: Uint8Array): Address {
-  if (bytes.length !== 20) throw invalid("an address has 20 bytes");
-  return createAddress(bytes);
-}
-
-function amountFrom(text: string): bigint {
-  const amount = amountFromText(text === "" ? "0" : text);
-  if (amount === undefined) throw invalid("an amount is a whole number below 2^256");
-  return amount;
+  const all = { ...services, ...services.of(query.block.chain) };
+  return yield* how(yield* setUpCall(request, { query, services: all }));
 }
 
 function headerAt(height: bigint, { context, services }: Asked): Uint8Array {
@@ -150,8 +122,4 @@ function headerAt(height: bigint, { context, services }: Asked): Uint8Array {
     throw new QueryError("NotFound", `no Ethereum header is known of height ${height}`);
   }
   return encodeHeader(head, services.of(block.chain).facts);
-}
-
-function invalid(description: string): QueryError {
-  return new QueryError("InvalidArgument", description);
 }

@@ -9,6 +9,7 @@ import {
   uint64,
   type MessageValue,
 } from "@pyralog/chain/codec";
+import { callWire } from "./call-wire.ts";
 
 const name = <Name extends string>(of: Name): `pyralog.evm.v1.${Name}` => `pyralog.evm.v1.${of}`;
 
@@ -42,18 +43,6 @@ export const headWire = message(name("Head"), {
 export type Head = MessageValue<typeof headWire>;
 
 export const headersWire = message(name("Headers"), { heads: repeated(1, headWire) });
-
-const callWire = message(name("CallRequest"), {
-  from: bytes(1),
-  /** Empty where a contract is made. */
-  to: bytes(2),
-  data: bytes(3),
-  value: string(4),
-  /** Zero leaves it to the chain. */
-  gas: uint64(5),
-  price: string(6),
-});
-export type CallRequest = MessageValue<typeof callWire>;
 
 export const queryWires = {
   Account: {

@@ -6,9 +6,9 @@ import { bytesFromHex, emptyBytes, equalBytes, hexFromBytes } from "@pyralog/cha
 import { keccak256 } from "@pyralog/chain/crypto";
 import { createHeight } from "@pyralog/chain/types";
 import { bob, carol, chainId, crypto, finishLater } from "@pyralog/testnet/kit";
-import { ethereumChainId } from "../src/index.ts";
+import { ethereumChainId, type CallRequest } from "../src/index.ts";
 import { createRules } from "../src/rules.ts";
-import { queryWires, type CallRequest } from "../src/wire.ts";
+import { queryWires } from "../src/wire.ts";
 import { addressOf, baseFee, ContractChain } from "./contract-chain.ts";
 
 /** Succeeds only where much more gas is left than it uses. */

@@ -17,22 +17,23 @@ export class Arguments {
   take<Value>(index: number, read: Reader<Value>): Value {
     const given = this.#given[index];
     if (given === undefined) throw invalid(`missing value for required argument ${index}`);
-    return readAt(index, () => read(given));
+    return within(`invalid argument ${index}`, () => read(given));
   }
 
   /** Null counts as left out. @throws EthereumError `PARAMS_INVALID` */
   optional<Value>(index: number, read: Reader<Value>): Value | undefined {
     const given = this.#given[index];
-    return given === undefined || given === null ? undefined : readAt(index, () => read(given));
+    return given === undefined || given === null ? undefined : this.take(index, read);
   }
 }
 
-function readAt<Value>(index: number, read: () => Value): Value {
+/** Says in the error where the value stands. */
+export function within<Value>(place: string, read: () => Value): Value {
   try {
     return read();
   } catch (error) {
     if (!(error instanceof EthereumError) || error.code !== "PARAMS_INVALID") throw error;
-    throw invalid(`invalid argument ${index}: ${error.message}`);
+    throw invalid(`${place}: ${error.message}`);
   }
 }
 
@@ -55,6 +56,12 @@ export function count(given: unknown): bigint {
   return wholeNumber(given);
 }
 
+export function uint64(given: unknown): bigint {
+  const number = count(given);
+  if (number >= 2n ** 64n) throw invalid("hex number > 64 bits");
+  return number;
+}
+
 export function bytes(given: unknown): Uint8Array {
   if (
     typeof given === "string" &&
@@ -72,7 +79,11 @@ export function address(given: unknown): Uint8Array {
 
 /** Spelled in lower case, as answers spell it. */
 export function hash(given: unknown): string {
-  return data(ofLength(given, { length: 32, name: "a hash" }));
+  return data(word(given));
+}
+
+export function word(given: unknown): Uint8Array {
+  return ofLength(given, { length: 32, name: "a hash" });
 }
 
 function ofLength(

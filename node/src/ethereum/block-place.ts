@@ -2,8 +2,9 @@
  * Which block a client means: a number, a hash, a tag, or the object of EIP-1898. One block is
  * final, so `latest`, `safe` and `finalized` are the same.
  */
-import { record, hash, wholeNumber } from "./arguments.ts";
+import { flag, hash, wholeNumber } from "./arguments.ts";
 import { invalid, refusal } from "./ethereum-error.ts";
+import { Fields } from "./fields.ts";
 import type { Chain } from "./method.ts";
 
 export type BlockPlace =
@@ -29,14 +30,21 @@ export function blockPlace(given: unknown): BlockPlace {
 }
 
 function placeFromObject(given: unknown): BlockPlace {
-  const { blockHash, blockNumber } = record(given);
-  if (blockHash !== undefined && blockNumber !== undefined) {
+  const fields = new Fields(given, ["blockHash", "blockNumber", "requireCanonical"]);
+  // Every block is canonical.
+  fields.optional("requireCanonical", flag);
+  const byHash = fields.optional("blockHash", hash);
+  const byNumber = fields.optional("blockNumber", numberOrTag);
+  if (byHash !== undefined && byNumber !== undefined) {
     throw invalid("cannot specify both BlockHash and BlockNumber, choose one or the other");
   }
-  if (blockHash !== undefined) return { kind: "hash", hash: hash(blockHash) };
-  if (blockNumber === undefined)
-    throw invalid("invalid arguments; neither block nor hash specified");
-  return tags.get(blockNumber) ?? { kind: "number", number: wholeNumber(blockNumber) };
+  if (byHash !== undefined) return { kind: "hash", hash: byHash };
+  if (byNumber !== undefined) return byNumber;
+  throw invalid("invalid arguments; neither block nor hash specified");
+}
+
+function numberOrTag(given: unknown): BlockPlace {
+  return tags.get(given) ?? { kind: "number", number: wholeNumber(given) };
 }
 
 /** Nothing where there is no such block. What waits is in none, so pending is the latest. */
@@ -63,5 +71,8 @@ export async function stateAt(
   if (place === undefined || place.kind === "latest" || place.kind === "pending") return undefined;
   const height = place.kind === "number" ? place.number : await blocks.heightOf(place.hash);
   if (height === undefined || height > view.blocks.newest()) throw refusal("header not found");
+  // To a query, height 0 means the newest state.
+  if (height === 0n)
+    throw refusal("historical state is not available: block 0 has none of its own");
   return height;
 }

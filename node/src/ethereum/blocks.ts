@@ -41,6 +41,8 @@ export class EthereumBlocks {
 
   /** By its hash, if it can be shown. */
   async heightOf(hash: string): Promise<bigint | undefined> {
+    // The index learns the latest block's hash only from the next block.
+    await this.latest();
     return this.#heights.get(hash) ?? (await this.#view.heightOfBlock(hash));
   }
 

@@ -3,6 +3,7 @@
  * node's stores, the event index and the pool; tests implement it over values in memory.
  */
 import type { TxResult } from "@pyralog/chain/types";
+import type { CallRequest } from "@pyralog/contracts";
 
 export type Awaitable<Value> = Value | Promise<Value>;
 
@@ -58,16 +59,7 @@ export interface Account {
   readonly code: Uint8Array;
 }
 
-export interface CallRequest {
-  readonly from: Uint8Array;
-  /** Empty where a contract is made. */
-  readonly to: Uint8Array;
-  readonly data: Uint8Array;
-  readonly value: bigint;
-  /** Zero leaves it to the chain. */
-  readonly gas: bigint;
-  readonly price: bigint;
-}
+export type { CallRequest };
 
 export interface CallOutcome {
   readonly returned: Uint8Array;

@@ -6,6 +6,7 @@ import { ChainError } from "@pyralog/chain/base";
 import type { Json } from "@pyralog/chain/types";
 import type { Clock, Log, Metrics, Timers } from "#ports";
 import type { Client } from "#rpc";
+import { argumentCountMax } from "./argument-counts.ts";
 import { Arguments, isRecord } from "./arguments.ts";
 import { errorToJson, EthereumError, invalid, numberOf } from "./ethereum-error.ts";
 import type { Method, Methods } from "./method.ts";
@@ -78,7 +79,10 @@ export class Dispatcher {
     const startedMs = this.#options.clock.monotonicMs();
     let code = 0;
     try {
-      return await method(new Arguments(listOf(given.params)), given.client);
+      return await method(
+        new Arguments(listOf(given.params, argumentCountMax(name))),
+        given.client,
+      );
     } catch (error) {
       const told = this.#errorFrom(error, name);
       code = numberOf(told.code);
@@ -98,10 +102,11 @@ export class Dispatcher {
   }
 }
 
-function listOf(params: unknown): readonly unknown[] {
+function listOf(params: unknown, countMax: number): readonly unknown[] {
   if (params === undefined || params === null) return [];
-  if (Array.isArray(params)) return params;
-  throw invalid("non-array args");
+  if (!Array.isArray(params)) throw invalid("non-array args");
+  if (params.slice(countMax).every((extra) => extra === null)) return params;
+  throw invalid(`too many arguments, want at most ${countMax}`);
 }
 
 function isId(id: unknown): id is Id {

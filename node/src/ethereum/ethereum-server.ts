@@ -14,6 +14,7 @@ import {
   type RpcServer,
 } from "#rpc";
 import { EthereumBlocks } from "./blocks.ts";
+import { callMethods } from "./call-methods.ts";
 import { blockMethods, chainMethods } from "./chain-methods.ts";
 import type { ChainView } from "./chain-view.ts";
 import { Dispatcher } from "./dispatcher.ts";
@@ -81,11 +82,12 @@ export function createEthereum(options: EthereumServerOptions): {
     ...chainMethods(chain),
     ...blockMethods(chain),
     ...stateMethods(chain),
+    ...callMethods(chain),
     ...feeMethods(chain),
     ...txMethods(chain, waiting),
     ...sendMethods(chain, timers),
     ...logMethods(chain, filters),
-    ...subscriptionMethods(subscriptions),
+    ...subscriptionMethods(chain, subscriptions),
     ...poolMethods(chain, waiting),
   };
   const { batchRequestsMax } = settings;

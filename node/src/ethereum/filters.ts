@@ -4,8 +4,9 @@
  */
 import type { Json } from "@pyralog/chain/types";
 import type { Clock } from "#ports";
+import { waitingToJson } from "./block-json.ts";
 import { EthereumError, refusal } from "./ethereum-error.ts";
-import { findLogs, logsBetween } from "./find-logs.ts";
+import { boundsOf, findLogs, logsBetween, type HeightRange } from "./find-logs.ts";
 import { limits } from "./limits.ts";
 import type { LogQuery } from "./log-filter.ts";
 import type { Chain } from "./method.ts";
@@ -14,9 +15,12 @@ import type { WaitingTxs } from "./waiting-txs.ts";
 
 type Wanted =
   | { readonly kind: "blocks" }
-  | { readonly kind: "logs"; readonly query: LogQuery }
+  | { readonly kind: "logs"; readonly query: LogQuery; readonly bounds: HeightRange }
   /** With the hashes that its client knows. */
-  | { readonly kind: "waiting"; known: ReadonlySet<string> };
+  | { readonly kind: "waiting"; readonly isWhole: boolean; known: ReadonlySet<string> };
+
+/** `waiting` reports hashes, `waiting-whole` the transactions themselves. */
+type Asked = "blocks" | "waiting" | "waiting-whole" | LogQuery;
 
 interface Filter {
   readonly wanted: Wanted;
@@ -42,7 +46,8 @@ export class Filters {
   }
 
   /** Gives its id. @throws EthereumError `TOO_MUCH` */
-  async add(wanted: "blocks" | "waiting" | LogQuery): Promise<string> {
+  async add(asked: Asked): Promise<string> {
+    const wanted = await this.#begin(asked);
     const heard = await this.#chain.blocks.latest();
     this.#forgetIdle();
     if (this.#filters.size >= limits.filtersMax) {
@@ -50,17 +55,19 @@ export class Filters {
     }
     const id = createId();
     this.#filters.set(id, {
-      wanted: this.#begin(wanted),
+      wanted,
       heard,
       askedMs: this.#clock.monotonicMs(),
     });
     return id;
   }
 
-  #begin(wanted: "blocks" | "waiting" | LogQuery): Wanted {
-    if (wanted === "blocks") return { kind: "blocks" };
-    if (wanted === "waiting") return { kind: "waiting", known: this.#hashes() };
-    return { kind: "logs", query: wanted };
+  async #begin(asked: Asked): Promise<Wanted> {
+    if (asked === "blocks") return { kind: "blocks" };
+    if (typeof asked === "string") {
+      return { kind: "waiting", isWhole: asked === "waiting-whole", known: this.#hashes() };
+    }
+    return { kind: "logs", query: asked, bounds: await boundsOf(this.#chain, asked) };
   }
 
   /** False where there is none. */
@@ -75,7 +82,12 @@ export class Filters {
     if (wanted.kind === "waiting") {
       const { known } = wanted;
       wanted.known = this.#hashes();
-      return [...wanted.known].filter((hash) => !known.has(hash));
+      const fresh = this.#waiting
+        .all()
+        .filter(({ bytes }) => !known.has(this.#waiting.hashOf(bytes)));
+      return fresh.map((tx) =>
+        wanted.isWhole ? waitingToJson(tx) : this.#waiting.hashOf(tx.bytes),
+      );
     }
     const from = filter.heard + 1n;
     const latest = await this.#chain.blocks.latest();
@@ -84,7 +96,12 @@ export class Filters {
     // Before waiting again: two questions at once tell of nothing twice.
     filter.heard = to > filter.heard ? to : filter.heard;
     if (wanted.kind === "blocks") return this.#blockHashes({ from, to });
-    return logsBetween(this.#chain, { query: wanted.query, range: { from, to } });
+    const { query, bounds } = wanted;
+    const range = {
+      from: from > bounds.from ? from : bounds.from,
+      to: to < bounds.to ? to : bounds.to,
+    };
+    return logsBetween(this.#chain, { query, range });
   }
 
   /** All logs that the filter wants, from the beginning. @throws EthereumError `REFUSED` */

@@ -15,6 +15,8 @@ export interface HeightRange {
   readonly to: bigint;
 }
 
+const endless = 2n ** 256n;
+
 /** @throws EthereumError `TOO_MUCH`, `PARAMS_INVALID` */
 export async function findLogs(chain: Chain, query: LogQuery): Promise<readonly Json[]> {
   const { blockHash } = query;
@@ -28,12 +30,34 @@ export async function findLogs(chain: Chain, query: LogQuery): Promise<readonly 
 
 async function rangeOf(chain: Chain, { from, to }: LogQuery): Promise<HeightRange> {
   const latest = await chain.blocks.latest();
-  const heightOf = async (place: BlockPlace | undefined): Promise<bigint> =>
-    (place === undefined ? undefined : await heightAt(place, chain)) ?? latest;
-  const range = { from: await heightOf(from), to: await heightOf(to) };
+  const range = {
+    from: (await namedHeight(from, chain)) ?? latest,
+    to: (await namedHeight(to, chain)) ?? latest,
+  };
   // Who asks for what is new may be ahead of the latest block; who names both ends is not.
   if (range.from > range.to && to?.kind === "number") throw invalid("invalid block range params");
   return { from: range.from, to: range.to > latest ? latest : range.to };
+}
+
+/** The heights that a filter or a subscription follows. @throws EthereumError `REFUSED` */
+export async function boundsOf(chain: Chain, query: LogQuery): Promise<HeightRange> {
+  const { blockHash: hash } = query;
+  const only: BlockPlace | undefined = hash === undefined ? undefined : { kind: "hash", hash };
+  const from = (await namedHeight(only ?? query.from, chain)) ?? 0n;
+  const to = (await namedHeight(only ?? query.to, chain)) ?? endless;
+  if (from > to) throw invalid("invalid block range params");
+  return { from, to };
+}
+
+/** Undefined for the tags that move with the chain. */
+async function namedHeight(
+  place: BlockPlace | undefined,
+  chain: Chain,
+): Promise<bigint | undefined> {
+  if (place === undefined || place.kind === "latest" || place.kind === "pending") return undefined;
+  const height = await heightAt(place, chain);
+  if (height === undefined) throw refusal("unknown block");
+  return height;
 }
 
 export async function logsBetween(

@@ -1,11 +1,11 @@
 /** Which logs a client wants, and which of a block's are among them. */
 import type { Json } from "@pyralog/chain/types";
-import { address, hash, record } from "./arguments.ts";
+import { address, hash } from "./arguments.ts";
 import { logToJson } from "./block-json.ts";
 import { blockPlace, type BlockPlace } from "./block-place.ts";
 import type { EthereumBlock } from "./blocks.ts";
-import { optional } from "./call-request.ts";
 import { invalid } from "./ethereum-error.ts";
+import { Fields } from "./fields.ts";
 import { limits } from "./limits.ts";
 import { data } from "./spelling.ts";
 import type { EthereumLog } from "./wires.ts";
@@ -25,25 +25,19 @@ export interface LogQuery extends LogFilter {
 }
 
 export function logQuery(given: unknown): LogQuery {
-  const query = record(given);
-  const blockHash = optional(query["blockHash"], hash);
-  const from = optional(query["fromBlock"], blockPlace);
-  const to = optional(query["toBlock"], blockPlace);
+  const fields = new Fields(given, ["address", "topics", "fromBlock", "toBlock", "blockHash"]);
+  const blockHash = fields.optional("blockHash", hash);
+  const from = fields.optional("fromBlock", blockPlace);
+  const to = fields.optional("toBlock", blockPlace);
   if (blockHash !== undefined && (from !== undefined || to !== undefined)) {
     throw invalid("cannot specify both BlockHash and FromBlock/ToBlock, choose one or the other");
   }
-  return { ...logFilter(query), blockHash, from, to };
+  const addresses = fields.optional("address", addressList);
+  return { addresses, topics: fields.optional("topics", topicList) ?? [], blockHash, from, to };
 }
 
-export function logFilter(given: unknown): LogFilter {
-  const { address: addresses, topics } = record(given ?? {});
-  return {
-    addresses: oneOrSeveral(addresses, {
-      read: (one) => data(address(one)),
-      max: limits.filterAddressesMax,
-    }),
-    topics: optional(topics, topicList) ?? [],
-  };
+function addressList(given: unknown): LogFilter["addresses"] {
+  return oneOrSeveral(given, { read: (one) => data(address(one)), max: limits.filterAddressesMax });
 }
 
 function topicList(given: unknown): LogFilter["topics"] {

@@ -1,10 +1,10 @@
 /** Logs, filters and subscriptions. */
 import type { Client } from "#rpc";
-import type { Arguments, Reader } from "./arguments.ts";
+import { flag, record, type Arguments, type Reader } from "./arguments.ts";
 import { EthereumError, invalid } from "./ethereum-error.ts";
 import type { Filters } from "./filters.ts";
-import { findLogs } from "./find-logs.ts";
-import { logFilter, logQuery } from "./log-filter.ts";
+import { boundsOf, findLogs } from "./find-logs.ts";
+import { logQuery } from "./log-filter.ts";
 import type { Chain, Methods } from "./method.ts";
 import type { Subscriptions, Topic } from "./subscriptions.ts";
 
@@ -13,16 +13,18 @@ export function logMethods(chain: Chain, filters: Filters): Methods {
     eth_getLogs: (given) => findLogs(chain, given.take(0, logQuery)),
     eth_newFilter: (given) => filters.add(given.take(0, logQuery)),
     eth_newBlockFilter: () => filters.add("blocks"),
-    eth_newPendingTransactionFilter: () => filters.add("waiting"),
+    eth_newPendingTransactionFilter: (given) =>
+      filters.add(given.optional(0, flag) === true ? "waiting-whole" : "waiting"),
     eth_getFilterChanges: (given) => filters.changes(given.take(0, id)),
     eth_getFilterLogs: (given) => filters.logs(given.take(0, id)),
     eth_uninstallFilter: (given) => filters.remove(given.take(0, id)),
   };
 }
 
-export function subscriptionMethods(subscriptions: Subscriptions): Methods {
+export function subscriptionMethods(chain: Chain, subscriptions: Subscriptions): Methods {
   return {
-    eth_subscribe: (given, client) => subscriptions.add(connected(client), topicOf(given)),
+    eth_subscribe: async (given, client) =>
+      subscriptions.add(connected(client), await topicOf(given, chain)),
     eth_unsubscribe: (given, client) => subscriptions.remove(connected(client), given.take(0, id)),
   };
 }
@@ -37,15 +39,22 @@ function connected(client: Client | undefined): Client {
   throw new EthereumError({ code: "REFUSED", message: "notifications not supported" });
 }
 
-function topicOf(given: Arguments): Topic {
+function noOptions(given: unknown): void {
+  if (Object.keys(record(given)).length > 0) throw invalid("this subscription has no options");
+}
+
+async function topicOf(given: Arguments, chain: Chain): Promise<Topic> {
   const name = given.take(0, id);
   switch (name) {
     case "newHeads":
+      given.optional(1, noOptions);
       return { kind: "heads" };
-    case "logs":
-      return { kind: "logs", filter: given.optional(1, logFilter) ?? logFilter({}) };
+    case "logs": {
+      const filter = given.optional(1, logQuery) ?? logQuery({});
+      return { kind: "logs", filter, bounds: await boundsOf(chain, filter) };
+    }
     case "newPendingTransactions":
-      return { kind: "waiting" };
+      return { kind: "waiting", isWhole: given.optional(1, flag) ?? false };
     default:
       throw new EthereumError({
         code: "METHOD_UNKNOWN",

@@ -1,12 +1,10 @@
-/** Accounts, storage, and calls that change nothing. */
-import { address, bytes, record, wholeNumber, type Reader } from "./arguments.ts";
+/** Accounts and storage. */
+import { address, bytes, wholeNumber, type Reader } from "./arguments.ts";
 import { blockPlace, stateAt } from "./block-place.ts";
-import { callRequest } from "./call-request.ts";
 import type { Account } from "./chain-view.ts";
-import { invalid, refusal } from "./ethereum-error.ts";
+import { invalid } from "./ethereum-error.ts";
 import type { Arguments } from "./arguments.ts";
 import type { Chain, Methods } from "./method.ts";
-import { assertDone } from "./revert-reason.ts";
 import { data, quantity } from "./spelling.ts";
 
 const slotBytes = 32;
@@ -30,22 +28,6 @@ export function stateMethods(chain: Chain): Methods {
       const place = { address: given.take(0, address), slot: given.take(1, storageSlot) };
       const height = await stateAt(given.optional(2, blockPlace), chain);
       return data(padded(await states.storage(place, height)));
-    },
-    eth_call: async (given) => {
-      const request = given.take(0, callRequest);
-      const height = await stateAt(given.optional(1, blockPlace), chain);
-      refuseOverrides(given.optional(2, record));
-      const outcome = await states.call(request, height);
-      assertDone(outcome);
-      return data(outcome.returned);
-    },
-    eth_estimateGas: async (given) => {
-      const request = given.take(0, callRequest);
-      const height = await stateAt(given.optional(1, blockPlace), chain);
-      refuseOverrides(given.optional(2, record));
-      const outcome = await states.estimate(request, height);
-      assertDone(outcome);
-      return quantity(outcome.gas);
     },
   };
 }
@@ -75,9 +57,4 @@ function padded(value: Uint8Array): Uint8Array {
   const word = new Uint8Array(slotBytes);
   word.set(value, slotBytes - value.length);
   return word;
-}
-
-function refuseOverrides(overrides: Readonly<Record<string, unknown>> | undefined): void {
-  if (overrides === undefined || Object.keys(overrides).length === 0) return;
-  throw refusal("this node runs calls on the chain's own state: overrides are not supported");
 }

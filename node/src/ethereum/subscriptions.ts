@@ -5,8 +5,10 @@
 import type { Json } from "@pyralog/chain/types";
 import type { Log, Timers } from "#ports";
 import type { Client } from "#rpc";
+import { waitingToJson } from "./block-json.ts";
 import type { EthereumBlock } from "./blocks.ts";
 import { EthereumError } from "./ethereum-error.ts";
+import type { HeightRange } from "./find-logs.ts";
 import { createId } from "./ids.ts";
 import { limits } from "./limits.ts";
 import { logsIn, type LogFilter } from "./log-filter.ts";
@@ -15,8 +17,9 @@ import type { WaitingTxs } from "./waiting-txs.ts";
 
 export type Topic =
   | { readonly kind: "heads" }
-  | { readonly kind: "logs"; readonly filter: LogFilter }
-  | { readonly kind: "waiting" };
+  | { readonly kind: "logs"; readonly filter: LogFilter; readonly bounds: HeightRange }
+  /** `isWhole`: the transactions themselves, not their hashes. */
+  | { readonly kind: "waiting"; readonly isWhole: boolean };
 
 interface Subscription {
   readonly id: string;
@@ -129,6 +132,8 @@ export class Subscriptions {
       const { topic } = subscription;
       if (topic.kind === "heads") this.#send(subscription, block.header.fields);
       if (topic.kind !== "logs") continue;
+      const { number } = block.header;
+      if (number < topic.bounds.from || number > topic.bounds.to) continue;
       for (const log of logsIn(block, topic.filter)) this.#send(subscription, log);
     }
   }
@@ -142,9 +147,16 @@ export class Subscriptions {
         wanting.length === 0 ? undefined : this.#timers.after(poolIntervalMs, look);
       const before = this.#seen;
       this.#seen = this.#hashes();
-      for (const hash of this.#seen) {
+      for (const tx of this.#waiting.all()) {
+        const hash = this.#waiting.hashOf(tx.bytes);
         if (before.has(hash)) continue;
-        for (const subscription of wanting) this.#send(subscription, hash);
+        for (const subscription of wanting) {
+          const { topic } = subscription;
+          this.#send(
+            subscription,
+            topic.kind === "waiting" && topic.isWhole ? waitingToJson(tx) : hash,
+          );
+        }
       }
     };
     this.#stopLooking = this.#timers.after(poolIntervalMs, look);

@@ -9,6 +9,7 @@ import {
   uint64,
   type MessageValue,
 } from "@pyralog/chain/codec";
+import { callWire } from "@pyralog/contracts";
 
 const name = (type: string): string => `pyralog.evm.v1.${type}`;
 
@@ -27,15 +28,6 @@ export const resultWire = message(name("EthereumResult"), {
   sender: bytes(9),
 });
 export type EthereumResult = MessageValue<typeof resultWire>;
-
-const callWire = message(name("CallRequest"), {
-  from: bytes(1),
-  to: bytes(2),
-  data: bytes(3),
-  value: string(4),
-  gas: uint64(5),
-  price: string(6),
-});
 
 /** Of the module's query service. */
 export const questionWires = {

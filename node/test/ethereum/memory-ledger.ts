@@ -127,7 +127,7 @@ export class MemoryLedger {
     const { execResult } = await evm.runCall({
       caller: new Address(request.from),
       data: request.data,
-      value: request.value,
+      value: BigInt(request.value),
       gasLimit: request.gas === 0n ? blockGas : request.gas,
       skipBalance: true,
       ...(request.to.length === 0 ? {} : { to: new Address(request.to) }),

@@ -1,6 +1,6 @@
 /** Accounts and calls, asked of the contracts' module at a height that the node keeps. */
 import type { Message } from "@pyralog/chain/codec";
-import { EthereumError, questionWires, type CallRequest, type ChainView } from "#ethereum";
+import { EthereumError, questionWires, type ChainView } from "#ethereum";
 import { ask, type Query } from "./ask.ts";
 
 export function createStateView(query: Query): ChainView["states"] {
@@ -14,7 +14,7 @@ export function createStateView(query: Query): ChainView["states"] {
   ): Promise<Response> => {
     const answered = await ask(query, { path: questionPath(name), ...question });
     if (answered.kind === "ok") return answered.value;
-    throw new EthereumError({ code: "REFUSED", message: answered.error });
+    throw new EthereumError({ code: "REFUSED", message: reasonOf(answered.error) });
   };
   const { Account, Storage, Call, Estimate, Params } = questionWires;
   return {
@@ -26,11 +26,10 @@ export function createStateView(query: Query): ChainView["states"] {
     storage: async (place, height) =>
       (await answer("Storage", { wires: Storage, request: place, height })).value,
     call: async (request, height) => {
-      const called = await answer("Call", { wires: Call, request: spelled(request), height });
+      const called = await answer("Call", { wires: Call, request, height });
       return { ...called, gas: called.gasUsed };
     },
-    estimate: (request, height) =>
-      answer("Estimate", { wires: Estimate, request: spelled(request), height }),
+    estimate: (request, height) => answer("Estimate", { wires: Estimate, request, height }),
   };
 }
 
@@ -38,8 +37,7 @@ export function questionPath(name: keyof typeof questionWires): string {
   return `/pyralog.evm.v1.Query/${name}`;
 }
 
-function spelled(
-  request: CallRequest,
-): Omit<CallRequest, "value" | "price"> & { readonly value: string; readonly price: string } {
-  return { ...request, value: String(request.value), price: String(request.price) };
+/** Without the gRPC wrapping that Cosmos clients expect. */
+function reasonOf(log: string): string {
+  return /^rpc error: code = \w+ desc = (.*?)(?:: invalid request)?$/.exec(log)?.[1] ?? log;
 }
