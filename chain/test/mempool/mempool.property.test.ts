@@ -12,6 +12,8 @@ const senderTxsMax = 3;
 class ModelPool {
   waiting: string[] = [];
   readonly seen = new Set<string>();
+  /** In the order in which they came to have transactions here: of two alike, the first yields. */
+  #senders: string[] = [];
 
   submit(text: string): string {
     if (this.waiting.length >= txsMax && !this.#someoneYieldsTo(text)) return "full";
@@ -20,6 +22,9 @@ class ModelPool {
     if (this.#ofSender(text).length >= senderTxsMax) return "sender";
     if (this.waiting.length >= txsMax) this.#evictFor();
     this.seen.add(text);
+    if (this.#ofSender(text).length === 0) {
+      this.#senders = [...this.#senders.filter((name) => name !== senderOf(text)), senderOf(text)];
+    }
     this.waiting.push(text);
     return "code 0";
   }
@@ -30,8 +35,8 @@ class ModelPool {
 
   #fullest(): readonly string[] {
     let fullest: readonly string[] = [];
-    for (const text of this.waiting) {
-      const own = this.#ofSender(text);
+    for (const sender of this.#senders) {
+      const own = this.#ofSender(sender);
       if (own.length > fullest.length) fullest = own;
     }
     return fullest;
@@ -92,6 +97,11 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { maxLength: 60 },
 );
 
+/** At the last step three senders have two each, and dave's oldest was evicted before. */
+const evictionAmongEquals: Step[] = "dave:2 carol:0 dave:0 bob:0 dave:1 carol:1 bob:1 alice:0"
+  .split(" ")
+  .map((text) => ({ kind: "submit", text }));
+
 function someText(): fc.Arbitrary<string> {
   const sender = fc.constantFrom("alice", "bob", "carol", "dave", "bad");
   return fc.tuple(sender, fc.nat({ max: 5 })).map(([name, sequence]) => `${name}:${sequence}`);
@@ -127,7 +137,7 @@ describe("mempool as a model", () => {
           assert.deepEqual(texts(pool.reap(1_000_000)), model.reaped());
         }
       }),
-      { numRuns: 300 },
+      { numRuns: 300, examples: [[evictionAmongEquals]] },
     );
   });
 
