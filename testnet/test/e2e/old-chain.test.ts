@@ -3,33 +3,28 @@
  * whoever joins later replays it from height 1.
  */
 import assert from "node:assert/strict";
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { rmSync } from "node:fs";
-import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
+import { readdirSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import { bytesFromBase64, defined, hexFromBytes } from "@pyralog/chain/base";
-import { init, showNodeId } from "@pyralog/node/commands";
-import { homePaths } from "@pyralog/node/config";
-import {
-  createRpc,
-  fetchDelegations,
-  fetchStatus,
-  fetchValidators,
-  type Rpc,
-} from "@pyralog/wallet-cli/client";
+import { createRpc, fetchDelegations, fetchValidators, type Rpc } from "@pyralog/wallet-cli/client";
 import {
   QuerySupplyOfRequest,
   QuerySupplyOfResponse,
 } from "cosmjs-types/cosmos/bank/v1beta1/query";
 import { textAt } from "../../../wallet-cli/src/client/json.ts";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import {
+  aReleasedHome,
+  assertHoldsFirstRelease,
+  assertSyncsFromGenesis,
+  joiningPort,
+  joinNetwork,
+  plannedHeight,
+  reach,
+} from "./released-home.ts";
 
-const archive = fileURLToPath(new URL("../../vectors/homes/282f229.tar.gz", import.meta.url));
-const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
-const joiningPort = portOf(22_256);
 const unit = 10n ** 18n;
 /** Seven accounts with a million each, and four validators with a hundred. */
 const supplyOfGenesis = (7n * 1_000_000n + 4n * 100n) * unit;
@@ -42,44 +37,6 @@ async function supplyAt(rpc: Rpc, height: bigint): Promise<bigint> {
   return BigInt(QuerySupplyOfResponse.decode(value).amount?.amount ?? "none");
 }
 
-async function blockHash(rpc: Rpc, height: bigint): Promise<string> {
-  return textAt(await rpc.call("block", { height: `${height}` }), "block_id", "hash");
-}
-
-/** @throws where the node does not get there, or ends on the way. */
-async function reach(rpc: Rpc, height: bigint): Promise<void> {
-  const end = performance.now() + 180_000;
-  for (;;) {
-    const status = await fetchStatus(rpc).catch(() => undefined);
-    if ((status?.height ?? 0n) >= height) return;
-    assert.ok(performance.now() < end, `it did not reach height ${height}`);
-    await sleep(200);
-  }
-}
-
-/** As an operator elsewhere starts a node who was given another one's files. */
-async function join(
-  network: LocalNetwork,
-  options: { readonly home: string; readonly port: number; readonly hasUpgrades?: boolean },
-): Promise<ChildProcess> {
-  const { home, port, hasUpgrades = true } = options;
-  const known = defined(network.ready.clusters[0]?.nodes[0], "it has a node");
-  await init({ home, moniker: "joining", genesis: homePaths(known.home).genesis });
-  if (!hasUpgrades) rmSync(homePaths(home).upgrades);
-  const peer = `${await showNodeId(known.home)}@127.0.0.1:${known.p2p}`;
-  const flags = [
-    `--home=${home}`,
-    `--p2p.laddr=tcp://127.0.0.1:${port}`,
-    `--rpc.laddr=tcp://127.0.0.1:${port + 1}`,
-    `--instrumentation.prometheus_listen_addr=tcp://127.0.0.1:${port + 4}`,
-    `--ethereum.laddr=tcp://127.0.0.1:${port + 7}`,
-    `--p2p.persistent_peers=${peer}`,
-  ];
-  return spawn(process.execPath, [pyralogd, "start", ...flags], {
-    stdio: ["ignore", "pipe", "inherit"],
-  });
-}
-
 describe("a chain of the first release", function () {
   this.timeout(400_000);
   let home = "";
@@ -90,13 +47,10 @@ describe("a chain of the first release", function () {
   const joined: ChildProcess[] = [];
 
   before(async () => {
-    home = aHome();
-    execFileSync("tar", ["xzf", archive, "-C", home, "--strip-components=1"]);
+    home = aReleasedHome("282f229");
     network = await startLocalNetwork({ home });
     rpc = createRpc(network.rpc(0));
-    const said = network.said.join("");
-    const told = /the upgrade "governance" begins at height (\d+)/.exec(said);
-    begins = BigInt(told?.[1] ?? assert.fail(said));
+    begins = plannedHeight(network, "governance");
     await reach(rpc, begins + 2n);
   });
 
@@ -104,6 +58,16 @@ describe("a chain of the first release", function () {
     for (const child of joined) child.kill("SIGKILL");
     await network?.stop();
     removeHome(home);
+  });
+
+  it("opens with its balances, payments and blocks, and goes on", async () => {
+    await assertHoldsFirstRelease(defined(network, "it runs"));
+    const names = readdirSync(`${home}/c0n0/data`, { recursive: true, encoding: "utf8" });
+    assert.deepEqual(
+      names.filter((name) => name.includes(".db.")),
+      [],
+      "the old tables are gone",
+    );
   });
 
   it("keeps its supply past the upgrade that npm start plans, until new coins are minted", async () => {
@@ -125,20 +89,12 @@ describe("a chain of the first release", function () {
   });
 
   it("is replayed from height 1 by a node that copied genesis and what lies beside it", async () => {
-    joined.push(
-      await join(defined(network, "it runs"), { home: `${home}/joined`, port: joiningPort }),
-    );
-    const other = createRpc(`http://127.0.0.1:${joiningPort + 1}`);
-    const height = (await fetchStatus(rpc)).height + 2n;
-    await reach(other, height);
-    for (const at of [1n, begins - 1n, begins, begins + 1n, height]) {
-      assert.equal(await blockHash(other, at), await blockHash(rpc, at));
-    }
+    await assertSyncsFromGenesis(defined(network, "it runs"));
   });
 
   it("stops a node that did not copy it, which says what it misses", async () => {
     const port = joiningPort + 10;
-    const child = await join(defined(network, "it runs"), {
+    const child = await joinNetwork(defined(network, "it runs"), {
       home: `${home}/lost`,
       port,
       hasUpgrades: false,
