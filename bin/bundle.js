@@ -4,6 +4,7 @@
  * whole or not at all, so several processes may build it at once.
  */
 import {
+  chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -15,7 +16,7 @@ import {
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "rolldown";
-import { bundleName, programs } from "./bundled.js";
+import { bundleName, isInUse, programs } from "./bundled.js";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
 /** Native add-ons, and packages that start their own files as workers. */
@@ -23,12 +24,13 @@ const external =
   /^(?:@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
 /** A file named by its place beside the module, or the module's own address. */
 const ownAddress = /new URL\("(?<beside>[^"]+\.ts)", import\.meta\.url\)|import\.meta\.url/g;
-/** A running node may still load parts of an earlier bundle. */
-const bundlesKept = 8;
+/** Besides those in use, so that going back and forth between branches builds nothing. */
+const bundlesKept = 4;
 
 const folder = resolve(process.argv[2] ?? "");
 mkdirSync(dirname(folder), { recursive: true });
 const unfinished = mkdtempSync(`${folder}-`);
+chmodSync(unfinished, 0o755);
 await build({
   cwd: root,
   input: Object.fromEntries(programs.map((path) => [bundleName(path), `./${path}`])),
@@ -82,5 +84,7 @@ function removeOldBundles() {
     .map((path) => ({ path, madeMs: statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0 }))
     .toSorted((a, b) => b.madeMs - a.madeMs)
     .slice(bundlesKept - 1);
-  for (const { path } of old) rmSync(path, { recursive: true, force: true });
+  for (const { path } of old) {
+    if (!isInUse(path)) rmSync(path, { recursive: true, force: true });
+  }
 }

@@ -4,12 +4,12 @@
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-const workspaces = [
+export const workspaces = [
   "chain",
   "circuits",
   "contracts",
@@ -19,6 +19,7 @@ const workspaces = [
   "wallet-cli",
 ];
 const otherInputs = ["package-lock.json", "bin/bundle.js", "bin/bundled.js", "bin/launch.js"];
+const mark = "used-by-";
 
 /** The files that a process or a thread starts with. */
 export const programs = [
@@ -49,16 +50,52 @@ export function bundleName(program) {
 export function bundled(file, node = process.execPath) {
   const program = programs.find((path) => join(root, path) === file);
   if (program === undefined || !canBundle()) return file;
-  folder ??= join(root, "node_modules/.cache/pyralog/bundles", sourceHash());
-  if (!existsSync(folder)) {
-    const { stderr } = spawnSync(node, [join(root, "bin/bundle.js"), folder], { encoding: "utf8" });
-    if (!existsSync(folder)) {
+  folder ??= findOrBuild(node);
+  return folder === undefined ? file : join(folder, bundleName(program));
+}
+
+/**
+ * Whether a living process has marked the bundle: its programs may still load parts of it.
+ * @param {string} path
+ */
+export function isInUse(path) {
+  const names = existsSync(path) ? readdirSync(path) : [];
+  return names.some((name) => name.startsWith(mark) && isAlive(Number(name.slice(mark.length))));
+}
+
+/** @param {string} node */
+function findOrBuild(node) {
+  const path = join(root, "node_modules/.cache/pyralog/bundles", sourceHash());
+  if (!existsSync(path)) {
+    const { stderr } = spawnSync(node, [join(root, "bin/bundle.js"), path], { encoding: "utf8" });
+    if (!existsSync(path)) {
       const reason = /^\w*Error.*/m.exec(stderr)?.[0] ?? "the bundler stopped";
       process.stderr.write(`Starting slowly from the sources, as bundling failed: ${reason}\n`);
-      return file;
+      return undefined;
     }
   }
-  return join(folder, bundleName(program));
+  markInUse(join(path, `${mark}${process.pid}`));
+  return path;
+}
+
+/** @param {string} file */
+function markInUse(file) {
+  try {
+    writeFileSync(file, "");
+  } catch {
+    // The clone is read-only for this user.
+    return;
+  }
+  process.once("exit", () => rmSync(file, { force: true }));
+}
+
+/** @param {number} pid */
+function isAlive(pid) {
+  try {
+    return process.kill(pid, 0);
+  } catch (error) {
+    return error instanceof Error && "code" in error && error.code === "EPERM";
+  }
 }
 
 /** The bundler is a development dependency, and the installed package has no sources. */

@@ -76,17 +76,11 @@ export class NodeProcess {
     mkdirSync(dirname(path), { recursive: true });
     const log = openSync(path, "a");
     const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
+    const file = bundled(run.entry ?? entry);
     const child = spawn(
       process.execPath,
-      [
-        ...nodeArguments({ isLasting: true }),
-        bundled(run.entry ?? entry),
-        "start",
-        "--home",
-        home,
-        ...flags,
-      ],
-      { stdio: ["ignore", log, log, "ipc"], env: { ...environment(), ...run.environment } },
+      [...nodeArguments({ isLasting: true }), file, "start", "--home", home, ...flags],
+      { stdio: ["ignore", log, log, "ipc"], env: { ...environment(file), ...run.environment } },
     );
     closeSync(log);
     this.#child = child;
@@ -191,9 +185,9 @@ function thawWithParent(pid: number): ChildProcess {
 }
 
 /** Settings of whoever runs the network must not reach into its nodes. */
-function environment(): NodeJS.ProcessEnv {
+function environment(file: string): NodeJS.ProcessEnv {
   return Object.fromEntries(
-    Object.entries(nodeEnvironment({ isLasting: true })).filter(
+    Object.entries(nodeEnvironment({ isLasting: true, file })).filter(
       ([name]) => !/^(?:PYRALOG_|npm_)/.test(name),
     ),
   );
