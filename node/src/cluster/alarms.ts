@@ -63,7 +63,9 @@ function isKeyRequest(request: etcd.InternalRaftRequest): boolean {
   return found.some((part) => part !== undefined);
 }
 
-function isGrowing({ put, txn, leaseGrant, bulkBatch }: etcd.InternalRaftRequest): boolean {
+/** Whether the request may add data, so that the quota applies to it. */
+export function isGrowing(request: Partial<etcd.InternalRaftRequest>): boolean {
+  const { put, txn, leaseGrant, bulkBatch } = request;
   const isPutting = put !== undefined || bulkBatch !== undefined;
   return isPutting || leaseGrant !== undefined || (txn !== undefined && hasPut(txn));
 }

@@ -2,14 +2,36 @@
  * What a request must fulfil whatever the state: checked where it comes in, before it reaches the
  * log. Limits are those that etcd has unless told otherwise.
  */
-import { latin1FromBytes } from "@pyralog/chain/base";
+import { bytesFromText, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type ClusterErrorCode } from "./errors.ts";
 import { keyRange } from "./key-range.ts";
 import { RangeUnion } from "./range-union.ts";
 import { watchedRange } from "./watches.ts";
 
-export const requestLimits = { operationsMax: 128, requestBytesMax: 1_572_864 } as const;
+export const requestLimits = {
+  operationsMax: 128,
+  requestBytesMax: 1_572_864,
+  /** Of a user or role name, a grant's prefix, a split key and a peer URL. etcd has none. */
+  nameBytesMax: 4096,
+  /** Of a role with its permissions, or a user with its roles: each is one table entry. */
+  authRecordBytesMax: 4 * 1024 * 1024,
+} as const;
+
+/** Checks the names that a request would store. A longer name that exists can still be removed. */
+export function checkProposal(
+  request: Partial<etcd.InternalRaftRequest>,
+): ClusterError | undefined {
+  const { authUserAdd, authRoleAdd, changeGrant } = request;
+  const prefix = changeGrant?.isRevoked === false ? changeGrant.grant.prefix : undefined;
+  const name = authUserAdd?.name ?? authRoleAdd?.name ?? prefix;
+  return name === undefined ? undefined : checkName(name);
+}
+
+export function checkName(name: string | Uint8Array): ClusterError | undefined {
+  const { length } = typeof name === "string" ? bytesFromText(name) : name;
+  return refuseIf(length > requestLimits.nameBytesMax, "NAME_TOO_LONG");
+}
 
 /** An encoded request, with the room that its frame takes. */
 export function checkRequestBytes(
@@ -71,6 +93,11 @@ function checkOperation(
   operationsMax: number,
 ): ClusterError | undefined {
   const { requestRange, requestPut, requestDeleteRange, requestTxn } = operation;
+  // The codec has no `oneof`, and a second request would escape the checks of the first.
+  const requests = [requestRange, requestPut, requestDeleteRange, requestTxn];
+  if (requests.filter((request) => request !== undefined).length > 1) {
+    return new ClusterError("OPERATION_AMBIGUOUS");
+  }
   if (requestRange !== undefined) return checkRangeRequest(requestRange);
   if (requestPut !== undefined) return checkPutRequest(requestPut);
   if (requestDeleteRange !== undefined) return checkDeleteRangeRequest(requestDeleteRange);

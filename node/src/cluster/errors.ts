@@ -44,6 +44,10 @@ const refusals = {
   SORT_OPTION_INVALID: refusal(invalidArgument, "invalid sort option"),
   REVISION_COMPACTED: refusal(outOfRange, "mvcc: required revision has been compacted"),
   REVISION_FUTURE: refusal(outOfRange, "mvcc: required revision is a future revision"),
+  DEFRAGMENT_NO_ROOM: refusal(
+    resourceExhausted,
+    "defragmentation needs as much free disk space as the data in use: make room first",
+  ),
   SPACE_EXCEEDED: refusal(resourceExhausted, "mvcc: database space exceeded"),
 
   LEASE_NOT_FOUND: refusal(notFound, "requested lease not found"),
@@ -75,6 +79,15 @@ const refusals = {
   CLUSTER_ID_MISMATCH: refusal(failedPrecondition, "cluster ID mismatch"),
 
   REQUEST_TOO_LARGE: refusal(invalidArgument, "request is too large"),
+  NAME_TOO_LONG: refusal(
+    invalidArgument,
+    "name, prefix, split key or URL is too long: use at most 4096 bytes",
+  ),
+  AUTH_RECORD_TOO_LARGE: refusal(
+    resourceExhausted,
+    "user or role would exceed 4 MiB: revoke some of its roles or permissions first",
+  ),
+  OPERATION_AMBIGUOUS: refusal(invalidArgument, "txn operation holds several requests: send one"),
   REQUESTS_TOO_MANY: refusal(resourceExhausted, "too many requests"),
 
   ROOT_USER_MISSING: refusal(failedPrecondition, "root user does not exist"),

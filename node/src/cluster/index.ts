@@ -7,7 +7,7 @@ export type { Across } from "./across/across.ts";
 export { restoredNote } from "./across/backlog.ts";
 export type { PartRefusal } from "./across/judge-part.ts";
 export type { PreparedPart } from "./across/prepared-part.ts";
-export { alarmType, type Alarms } from "./alarms.ts";
+export { alarmType, isGrowing, type Alarms } from "./alarms.ts";
 export { nobody, type Identity } from "./auth/access.ts";
 export type { Auth } from "./auth/auth.ts";
 export { tokenLimits } from "./auth/tokens.ts";
@@ -22,6 +22,8 @@ export type {
 } from "./backend.ts";
 export {
   checkDeleteRangeRequest,
+  checkName,
+  checkProposal,
   checkPutRequest,
   checkRangeRequest,
   checkRequestBytes,
@@ -33,6 +35,7 @@ export { ClusterError, clusterErrorCodes, type ClusterErrorCode } from "./errors
 export type { KvHash } from "./hash-versions.ts";
 export { LeaseClock, type Renewal } from "./lease-clock.ts";
 export type { Lease, Lessor } from "./lessor.ts";
+export { decodeLogEntry } from "./log-entry.ts";
 export { KeyValueMachine, type Changes, type MachineOptions } from "./machine.ts";
 export type { MachineStore } from "./machine-store.ts";
 export {
@@ -53,6 +56,7 @@ export {
   type PartitionGroup,
 } from "./partitions.ts";
 export { reservedIdsFromEntry, reservedIdsKey } from "./reserved-ids.ts";
+export { tableKeyBytesMax } from "./table-keys.ts";
 export { isReadOnly } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
 export type { WatchBatch, Watcher } from "./watches.ts";

@@ -12,9 +12,13 @@ const checkpointEveryMs = 300_000;
 const checkpointsMax = 1000;
 
 interface Term {
+  /** Of the lease that it was begun for: an id may be granted again. */
+  readonly grantedAt: number;
   /** Milliseconds, as the caller counts them. */
   endMs: number;
   checkpointMs: number;
+  /** Whether a checkpoint was ordered, which may not be applied yet. */
+  isCheckpointed: boolean;
 }
 
 export interface Renewal {
@@ -50,8 +54,9 @@ export class LeaseClock {
     if (lease === undefined || this.#termOf(lease, nowMs).endMs <= nowMs) {
       return refused(new ClusterError("LEASE_NOT_FOUND"));
     }
+    const isCheckpointed = lease.remainingTtl > 0 || this.#termOf(lease, nowMs).isCheckpointed;
     this.#begin({ ...lease, remainingTtl: 0 }, nowMs);
-    const checkpoint = lease.remainingTtl > 0 ? { id, remainingTtl: 0n } : undefined;
+    const checkpoint = isCheckpointed ? { id, remainingTtl: 0n } : undefined;
     return ok({ ttl: lease.ttl, checkpoint });
   }
 
@@ -83,6 +88,7 @@ export class LeaseClock {
       const leftMs = term.endMs - nowMs;
       if (term.checkpointMs > nowMs || leftMs <= 0) continue;
       term.checkpointMs = nextCheckpointMs(term.endMs, nowMs);
+      term.isCheckpointed = true;
       due.push({ id, remainingTtl: BigInt(Math.ceil(leftMs / 1000)) });
     }
     return due;
@@ -98,12 +104,14 @@ export class LeaseClock {
   }
 
   #termOf(lease: Lease, nowMs: number): Term {
-    return this.#terms?.get(lease.id) ?? this.#begin(lease, nowMs);
+    const term = this.#terms?.get(lease.id);
+    return term?.grantedAt === lease.grantedAt ? term : this.#begin(lease, nowMs);
   }
 
-  #begin({ id, ttl, remainingTtl }: Lease, nowMs: number): Term {
+  #begin({ id, ttl, remainingTtl, grantedAt }: Lease, nowMs: number): Term {
     const endMs = nowMs + (remainingTtl > 0 ? remainingTtl : ttl) * 1000;
-    const term = { endMs, checkpointMs: nextCheckpointMs(endMs, nowMs) };
+    const checkpointMs = nextCheckpointMs(endMs, nowMs);
+    const term = { grantedAt, endMs, checkpointMs, isCheckpointed: false };
     this.#terms?.set(id, term);
     return term;
   }

@@ -3,7 +3,7 @@
  * it. When they expire is a matter of the leader's clock (`LeaseClock`).
  */
 import { bytesFromLatin1, ok, refused, type Result } from "@pyralog/chain/base";
-import { int64, message, type etcd } from "@pyralog/chain/codec";
+import { int64, message, safeUint64, type etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
 import type { MachineStore } from "./machine-store.ts";
 
@@ -13,13 +13,20 @@ export interface Lease {
   readonly ttl: number;
   /** Seconds that were left at the last checkpoint; zero where there was none since a renewal. */
   readonly remainingTtl: number;
+  /** The log index of the grant, which tells apart leases that had the same id; zero if unknown. */
+  readonly grantedAt: number;
 }
 
 const ttlMax = 9_000_000_000n;
 const prefix = "lease/";
 
-/** As etcd keeps leases (its leasepb). */
-const leaseWire = message("leasepb.Lease", { id: int64(1), ttl: int64(2), remainingTtl: int64(3) });
+/** As etcd keeps leases (its leasepb), and one field of ours. */
+const leaseWire = message("leasepb.Lease", {
+  id: int64(1),
+  ttl: int64(2),
+  remainingTtl: int64(3),
+  grantedAt: safeUint64(100),
+});
 
 export class Lessor {
   readonly #store: MachineStore;
@@ -38,8 +45,8 @@ export class Lessor {
   /** Reads what the store holds, after a load. Keys are attached again one by one. */
   loaded(): void {
     for (const [, encoded] of this.#store.scan(prefix)) {
-      const { id, ttl, remainingTtl } = leaseWire.decode(encoded);
-      this.#leases.set(id, { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl) });
+      const { id, ttl, remainingTtl, grantedAt } = leaseWire.decode(encoded);
+      this.#leases.set(id, { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl), grantedAt });
     }
     for (const id of this.#keys.keys()) if (!this.#leases.has(id)) this.#over.add(id);
   }
@@ -71,12 +78,12 @@ export class Lessor {
     return this.#leaseOfKey.get(key) ?? 0n;
   }
 
-  grant({ id, ttl }: etcd.LeaseGrantRequest): Result<Lease, ClusterError> {
+  grant({ id, ttl }: etcd.LeaseGrantRequest, grantedAt: number): Result<Lease, ClusterError> {
     if (id === 0n) return refused(new ClusterError("LEASE_NOT_FOUND"));
     if (ttl > ttlMax) return refused(new ClusterError("LEASE_TTL_TOO_LARGE"));
     if (this.#leases.has(id) || this.#over.has(id))
       return refused(new ClusterError("LEASE_EXISTS"));
-    const lease = { id, ttl: Math.max(Number(ttl), this.#ttlMin), remainingTtl: 0 };
+    const lease = { id, ttl: Math.max(Number(ttl), this.#ttlMin), remainingTtl: 0, grantedAt };
     this.#save(lease);
     return ok(lease);
   }
@@ -123,8 +130,12 @@ export class Lessor {
 
   #save(lease: Lease): void {
     this.#leases.set(lease.id, lease);
-    const { id, ttl, remainingTtl } = lease;
-    const encoded = leaseWire.encode({ id, ttl: BigInt(ttl), remainingTtl: BigInt(remainingTtl) });
-    this.#store.set(prefix + String(id), encoded);
+    const { ttl, remainingTtl } = lease;
+    const encoded = leaseWire.encode({
+      ...lease,
+      ttl: BigInt(ttl),
+      remainingTtl: BigInt(remainingTtl),
+    });
+    this.#store.set(prefix + String(lease.id), encoded);
   }
 }

@@ -2,9 +2,10 @@
  * Small state that lives in memory as a whole and is saved with the machine's checkpoints: leases,
  * alarms, users and roles. Names begin with the owner's prefix.
  */
+import { bytes, message, string } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { SortedEntries } from "./sorted-entries.ts";
-import { noteKey } from "./table-keys.ts";
+import { longNoteKey, noteKey, tableKeyBytesMax } from "./table-keys.ts";
 
 export interface MachineStore {
   get(name: string): Uint8Array | undefined;
@@ -18,6 +19,8 @@ interface Note {
   readonly key: string;
   value: Uint8Array;
 }
+
+const longNoteWire = message("pyralog.cluster.LongNote", { name: string(1), value: bytes(2) });
 
 export class Notes implements MachineStore {
   readonly #notes = new SortedEntries<Note>();
@@ -52,12 +55,24 @@ export class Notes implements MachineStore {
     else known.value = value;
   }
 
+  /** Loads the value of an entry under a `longNoteKey`. */
+  loadLong(encoded: Uint8Array): void {
+    const { name, value } = longNoteWire.decode(encoded);
+    this.load(name, value);
+  }
+
   takeWrites(): readonly TableWrite[] {
-    const writes = [...this.#unsaved].map((name): TableWrite => {
-      const value = this.get(name);
-      return value === undefined ? { key: noteKey(name) } : { key: noteKey(name), value };
-    });
+    const writes = [...this.#unsaved].map((name) => writeOf(name, this.get(name)));
     this.#unsaved.clear();
     return writes;
   }
+}
+
+/** A name of any length can be saved: a committed entry must never fail a checkpoint. */
+function writeOf(name: string, value: Uint8Array | undefined): TableWrite {
+  const plain = noteKey(name);
+  const isLong = plain.length > tableKeyBytesMax;
+  const key = isLong ? longNoteKey(name) : plain;
+  if (value === undefined) return { key };
+  return { key, value: isLong ? longNoteWire.encode({ name, value }) : value };
 }

@@ -34,8 +34,6 @@ import { Watches, type Watcher } from "./watches.ts";
 
 /** Seconds. As etcd has it with its usual timeouts: one and a half elections, rounded up. */
 const leaseTtlMin = 2;
-/** Of a compaction's leftovers, with every entry. */
-const keysCleanedPerEntry = 256;
 
 export interface MachineOptions {
   readonly committed: CommittedValues;
@@ -104,6 +102,7 @@ export class KeyValueMachine {
       }
     }
     if (kind === "note") this.#notes.load(noteFromKey(key), value);
+    if (kind === "longNote") this.#notes.loadLong(value);
     if (kind !== "state") return;
     const state = decodeState(value);
     this.#appliedIndex = state.appliedIndex;
@@ -142,7 +141,6 @@ export class KeyValueMachine {
   applyBefore(request: etcd.InternalRaftRequest): Result<Outcome, ClusterError> {
     const answer = this.#answer(request);
     const hasChanged = this.#versions.endRevision();
-    this.clean(keysCleanedPerEntry);
     if (hasChanged) this.#watches.notify();
     if (answer.kind === "refused") return answer;
     return ok({ ...answer.value, revision: this.revision });
@@ -178,11 +176,12 @@ export class KeyValueMachine {
     return yield* this.#successor.hashKv(revision);
   }
 
-  /** What the quota counts: all versions, with those that the next checkpoint removes. */
+  /** All versions, with those that the next checkpoint removes. */
   get sizeBytes(): number {
     return this.#versions.bytes + this.#versions.removedBytes;
   }
 
+  /** What the quota counts. */
   get sizeInUseBytes(): number {
     return this.#versions.bytes;
   }
@@ -217,6 +216,11 @@ export class KeyValueMachine {
     };
   }
 
+  /** Whether `clean` has nothing to do. */
+  get isClean(): boolean {
+    return this.#versions.cleanedRevision === this.compactRevision;
+  }
+
   /** Removes what compactions left, of so many keys; false when nothing is left. */
   clean(keysMax: number): boolean {
     return this.#versions.clean(keysMax);
@@ -228,7 +232,12 @@ export class KeyValueMachine {
       this.auth.check(request, (id) => this.leases.keysOf(id)) ??
       this.across.checkFree(request);
     if (error !== undefined) return refused(error);
-    return this.#answerKeys(request) ?? this.#answerOthers(request) ?? this.#answerAuth(request);
+    return (
+      this.#answerKeys(request) ??
+      this.#answerLeases(request) ??
+      this.#answerOthers(request) ??
+      this.#answerAuth(request)
+    );
   }
 
   /** What is left: requests about users and roles, and entries without any. */
@@ -263,18 +272,26 @@ export class KeyValueMachine {
     return compaction === undefined ? undefined : this.#compact(compaction);
   }
 
-  #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
-    const { leaseGrant, leaseRevoke, leaseCheckpoint, alarm, outsideWrites, reserveIds } = request;
-    const { chainHeight, changeGrant, skipBlocks } = request;
+  #answerLeases(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
+    const { leaseGrant, leaseRevoke, leaseCheckpoint } = request;
     if (leaseGrant !== undefined) return this.#grant(leaseGrant);
-    if (leaseRevoke !== undefined) return this.#revoke(leaseRevoke);
+    if (leaseRevoke !== undefined) {
+      const isStale = this.#isGrantedSince(leaseRevoke.id, request);
+      return isStale ? refused(new ClusterError("LEASE_NOT_FOUND")) : this.#revoke(leaseRevoke);
+    }
     if (leaseCheckpoint !== undefined) {
       for (const checkpoint of leaseCheckpoint.checkpoints) {
+        if (this.#isGrantedSince(checkpoint.id, request)) continue;
         const error = this.leases.checkpoint(checkpoint);
         if (error !== undefined) return refused(error);
       }
       return ok({ kind: "leaseCheckpoint" });
     }
+    return undefined;
+  }
+
+  #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
+    const { alarm, outsideWrites, reserveIds, chainHeight, changeGrant, skipBlocks } = request;
     if (alarm !== undefined) return ok({ kind: "alarm", response: this.alarms.apply(alarm) });
     if (reserveIds !== undefined) return this.ids.apply(reserveIds);
     if (chainHeight !== undefined) {
@@ -302,11 +319,16 @@ export class KeyValueMachine {
   }
 
   #grant(request: etcd.LeaseGrantRequest): Result<Answer, ClusterError> {
-    const granted = this.leases.grant(request);
+    const granted = this.leases.grant(request, this.#appliedIndex);
     if (granted.kind === "refused") return granted;
     const { id, ttl } = granted.value;
     const response = { header: undefined, id, ttl: BigInt(ttl), error: "" };
     return ok({ kind: "leaseGrant", response });
+  }
+
+  /** Whether the id was granted again after the leader decided about the lease. */
+  #isGrantedSince(id: bigint, { decidedAt }: etcd.InternalRaftRequest): boolean {
+    return decidedAt > 0 && (this.leases.get(id)?.grantedAt ?? 0) > decidedAt;
   }
 
   /** All keys of the lease go in one revision; what is held goes after the outcome. */

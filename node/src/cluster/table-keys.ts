@@ -3,13 +3,17 @@
  * compacted revision before it meets a version.
  */
 import { bytesFromText, concatBytes, textFromBytes } from "@pyralog/chain/base";
+import { sha256 } from "@pyralog/chain/crypto";
 import type { Place } from "./version-records.ts";
 
 const letterBytes = 1;
-const letters = { state: "a", note: "n", outside: "o", version: "v" } as const;
+const letters = { state: "a", longNote: "l", note: "n", outside: "o", version: "v" } as const;
 const versionLetter = letters.version.charCodeAt(0);
 
 export const versionKeyBytes: number = letterBytes + 12;
+
+/** RocksDB's binding takes keys of 4,096 bytes, and the table's generation uses four. */
+export const tableKeyBytesMax = 4092;
 
 /** The one entry that says how far the rest of the table is. */
 export const stateKey: Uint8Array = bytesFromText(letters.state);
@@ -20,6 +24,7 @@ export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
   const letter = String.fromCharCode(key[0] ?? 0);
   if (letter === letters.version) return "version";
   if (letter === letters.note) return "note";
+  if (letter === letters.longNote) return "longNote";
   if (letter === letters.outside) return "outside";
   return letter === letters.state ? "state" : undefined;
 }
@@ -46,6 +51,11 @@ export function placeFromVersionKey(key: Uint8Array): Place {
 
 export function noteKey(name: string): Uint8Array {
   return bytesFromText(letters.note + name);
+}
+
+/** Replaces a note key that is too long for the engine; the value then carries the name. */
+export function longNoteKey(name: string): Uint8Array {
+  return concatBytes([bytesFromText(letters.longNote), sha256(bytesFromText(name))]);
 }
 
 export function noteFromKey(key: Uint8Array): string {

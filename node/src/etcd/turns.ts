@@ -102,6 +102,12 @@ async function othersGone(
   }
 }
 
+/** Undefined if the key was deleted meanwhile, even if its lease id was granted again. */
+export function keyOfTurn(door: ClusterDoor, { key, revision }: Turn): etcd.KeyValue | undefined {
+  const [own] = valueOf(door.backend.machine.range({ ...etcd.rangeRequestWire.empty(), key })).kvs;
+  return own?.createRevision === revision ? own : undefined;
+}
+
 /** Only if the key is still the same: the lease may have ended, and somebody else begun. */
 export async function giveUpTurn(
   door: ClusterDoor,

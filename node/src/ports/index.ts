@@ -80,6 +80,8 @@ export interface Table {
   /** Entries in byte order, from a snapshot taken at the first step. */
   scan(range: KeyRange): AsyncIterable<readonly [Uint8Array, Uint8Array]>;
   write(batch: readonly TableWrite[]): Promise<void>;
+  /** Frees the disk space of deleted and overwritten entries. Absent where they take none. */
+  defragment?(): Promise<void>;
   close(): Promise<void>;
 }
 

@@ -53,6 +53,11 @@ export class GroupTable {
     return this.#table.write(prefixed(this.#prefix, batch));
   }
 
+  /** Frees the disk space of deleted and overwritten entries. */
+  async defragment(): Promise<void> {
+    await this.#table.defragment?.();
+  }
+
   /** Begins another state beside the present one. One that was begun before is void. */
   async stage(): Promise<Staged> {
     await this.removeOthers();

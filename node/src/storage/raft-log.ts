@@ -13,6 +13,7 @@ import {
   uint32,
 } from "@pyralog/chain/codec";
 import type { Entry, HardState, MemoryStorage, Snapshot } from "#raft";
+import { storageLimits } from "./limits.ts";
 import { RaftGroupLog, type GroupRecord } from "./raft-group-log.ts";
 import { SegmentLog, type SegmentLogOptions } from "./segment-log.ts";
 
@@ -136,7 +137,11 @@ export class RaftLog {
 
   #writeAnew(group: number, known: RaftGroupLog): void {
     const { hardState, start, entries } = known;
-    known.liesFrom(this.#write(group, { ...nothing, hardState, start, entries }));
+    const record = recordWire.encode({ group, ...nothing, hardState, start, entries });
+    // It must be one record to be atomic. A later compaction finds fewer entries.
+    if (record.length > storageLimits.recordBytesMax) return;
+    known.liesFrom(this.#log.segments.last);
+    this.#log.append(record);
   }
 
   /** Answers with the segment in which the record lies, or before which it does not. */

@@ -31,6 +31,8 @@ export class Cluster {
     };
     this.#log.push(entry);
     const answer = this.machine.apply(entry);
+    // A driver cleans between entries, and seldom all at once.
+    this.machine.clean(256);
     return answer.kind === "refused" ? answer.error.code : answer.value;
   }
 

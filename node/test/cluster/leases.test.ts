@@ -48,7 +48,12 @@ describe("a lease", () => {
     cluster.save();
     cluster.restart();
     assert.deepEqual(keysOf(cluster), ["a"]);
-    assert.deepEqual(cluster.machine.leases.get(7n), { id: 7n, ttl: 60, remainingTtl: 20 });
+    assert.deepEqual(cluster.machine.leases.get(7n), {
+      id: 7n,
+      ttl: 60,
+      remainingTtl: 20,
+      grantedAt: 1,
+    });
   });
 });
 
@@ -98,6 +103,15 @@ describe("the leader's clock", () => {
     assert.ok(renewal.kind === "ok");
     assert.deepEqual(renewal.value, { ttl: 1000, checkpoint: { id: 7n, remainingTtl: 0n } });
     assert.equal(next.remaining(7n, 400_000), 1000);
+  });
+
+  it("undoes a checkpoint that is still on its way when the lease is renewed", () => {
+    const clock = clockOf(withLease(1000));
+    clock.promote(0);
+    assert.equal(clock.checkpoints(300_000).length, 1);
+    const renewal = clock.renew(7n, 300_001);
+    assert.ok(renewal.kind === "ok");
+    assert.deepEqual(renewal.value.checkpoint, { id: 7n, remainingTtl: 0n });
   });
 
   it("begins a lease that was granted meanwhile when it first hears of it", () => {

@@ -157,5 +157,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   chainHeight: optional(10010, chainHeightWire),
   changeGrant: optional(10011, changeGrantWire),
   skipBlocks: optional(10012, skipBlocksRequestWire),
+  /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */
+  decidedAt: safeUint64(10020),
 });
 export type InternalRaftRequest = MessageValue<typeof internalRaftRequestWire>;

@@ -8,6 +8,7 @@ import {
   type Result,
 } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { requestLimits } from "../check-request.ts";
 import { ClusterError } from "../errors.ts";
 import { root, type AuthState } from "./auth-state.ts";
 import { done } from "./users.ts";
@@ -68,6 +69,10 @@ export function grantPermission(
   const keyPermission = isNew
     ? [...role.keyPermission, perm].toSorted((one, other) => compareBytes(one.key, other.key))
     : role.keyPermission.map((granted) => (isSameRange(granted, perm) ? perm : granted));
+  const { length } = etcd.roleWire.encode({ ...role, keyPermission });
+  if (isNew && length > requestLimits.authRecordBytesMax) {
+    return refused(new ClusterError("AUTH_RECORD_TOO_LARGE"));
+  }
   state.putRole({ ...role, keyPermission });
   state.raiseRevision();
   return ok(done);

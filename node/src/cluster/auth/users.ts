@@ -1,6 +1,7 @@
 /** Changes of users, as the log orders them. Passwords come hashed. */
 import { bytesFromText, ok, refused, type Result } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
+import { etcd } from "@pyralog/chain/codec";
+import { requestLimits } from "../check-request.ts";
 import { ClusterError } from "../errors.ts";
 import { root, type AuthState } from "./auth-state.ts";
 import { removeTokensOf } from "./tokens.ts";
@@ -66,6 +67,9 @@ export function grantRole(
   }
   if (user.roles.includes(role)) return ok(done);
   const roles = [...user.roles, role].toSorted((one, other) => (one < other ? -1 : 1));
+  if (etcd.userWire.encode({ ...user, roles }).length > requestLimits.authRecordBytesMax) {
+    return refused(new ClusterError("AUTH_RECORD_TOO_LARGE"));
+  }
   state.putUser({ ...user, roles });
   state.raiseRevision();
   return ok(done);

@@ -33,6 +33,10 @@ export interface RestoreOptions {
 /** Behind the file's other bytes stands their SHA-256, as etcd has it. */
 const hashBytes = 32;
 
+/** etcd keeps its data in a bbolt file, whose first page has this magic number. */
+const boltMagic = Uint8Array.of(0xed, 0xda, 0x0c, 0xed);
+const boltMagicPlace = { position: 16, length: boltMagic.length };
+
 const epochUnknown =
   "the replaced data could not be read: if it came from a restore, ids can repeat unless " +
   "--min-id-epoch is as that restore printed it\n";
@@ -111,14 +115,36 @@ async function verifiedSize(file: string): Promise<number> {
   if (found?.isFile() !== true) throw unusable(file, "there is no such file");
   const size = found.size - hashBytes;
   if (size <= 0) throw unusable(file, "it is cut off");
+  if (equalBytes(await readAt(file, boltMagicPlace), boltMagic)) throw writtenByEtcd(file);
   const hash = createHash("sha256");
   for await (const chunk of createReadStream(file, { end: size - 1 })) hash.update(chunk);
-  const written = new Uint8Array(hashBytes);
-  const opened = await open(file);
-  await opened.read(written, 0, hashBytes, size);
-  await opened.close();
+  const written = await readAt(file, { position: size, length: hashBytes });
   if (equalBytes(written, new Uint8Array(hash.digest()))) return size;
   throw unusable(file, "it is damaged or cut off, as its checksum tells");
+}
+
+async function readAt(
+  file: string,
+  { position, length }: { readonly position: number; readonly length: number },
+): Promise<Uint8Array> {
+  const bytes = new Uint8Array(length);
+  const opened = await open(file);
+  try {
+    await opened.read(bytes, 0, length, position);
+    return bytes;
+  } finally {
+    await opened.close();
+  }
+}
+
+function writtenByEtcd(file: string): CommandError {
+  return new CommandError({
+    code: "BACKUP_UNUSABLE",
+    message:
+      `${file} is a snapshot of etcd itself, whose format this node does not read; restore it ` +
+      "with `etcdutl snapshot restore`, start that etcd and this node, and copy the keys with " +
+      "`etcdctl --endpoints=ETCD make-mirror NODE` (leases, users and history are not copied)",
+  });
 }
 
 /** Of the ids of the data that is there, if that may go. Nothing where it cannot be read. */

@@ -4,7 +4,7 @@
  */
 import { refused } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError } from "#cluster";
+import { ClusterError, decodeLogEntry } from "#cluster";
 import {
   confChangeType,
   decodeConfChange,
@@ -104,11 +104,12 @@ export class Applier {
       this.#first.passed(entry.term);
     }
     this.#state.place = { index: entry.index, term: entry.term };
+    this.#state.replayBytes += entry.data.length;
     return true;
   }
 
   #applyRequest({ index, data }: Entry): boolean {
-    const request = data.length === 0 ? noRequest : etcd.internalRaftRequestWire.decode(data);
+    const request = data.length === 0 ? noRequest : decodeLogEntry(data);
     const { clusterMemberAttrSet: described, partitions } = request;
     if (partitions?.order !== undefined && !this.#applyOrder(partitions.order)) return false;
     if (described?.attributes !== undefined) {
@@ -135,9 +136,10 @@ export class Applier {
     let passed = known.place.term;
     for (const entry of entries) {
       if (entry.data.length > 0) {
-        const request = etcd.internalRaftRequestWire.decode(entry.data);
+        const request = decodeLogEntry(entry.data);
         answering?.settle(Number(request.id), machine.applyBefore(request));
       }
+      this.#state.replayBytes += entry.data.length;
       if (entry.term > passed) answering?.passed(entry.term);
       passed = entry.term;
     }

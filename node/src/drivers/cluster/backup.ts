@@ -19,7 +19,7 @@ const fileUnit = 512;
 
 /** @yields the file piece by piece: all that was applied when it was asked for */
 export async function* backup(state: SavedState): AsyncGenerator<Uint8Array> {
-  await state.save();
+  await state.saveAll();
   let size = backupMagic.length;
   yield backupMagic;
   const frame = (record: Uint8Array): Uint8Array => {

@@ -37,10 +37,11 @@ export class Checkpoints {
 
   /** To be called after entries were applied. */
   consider(failed: (error: unknown) => void): void {
-    const { place, machine } = this.#state;
+    const { place, machine, replayBytes } = this.#state;
     const { checkpointBytes, checkpointEntries } = this.#limits;
     const isDue =
       place.index - this.#savedIndex >= checkpointEntries ||
+      replayBytes >= clusterLimits.checkpointLogBytes ||
       machine.unsavedBytes >= checkpointBytes;
     if (isDue && this.#running === undefined) this.#make().catch(failed);
   }
@@ -49,10 +50,10 @@ export class Checkpoints {
     return this.#running ?? Promise.resolve();
   }
 
-  /** A clean stop leaves nothing to replay. */
-  async close(): Promise<void> {
+  /** Saves all that is applied by now, so that nothing is left to replay. */
+  async flush(): Promise<void> {
     await this.idle();
-    await this.#make();
+    await (this.#running ?? this.#make());
   }
 
   #make(): Promise<void> {
@@ -63,7 +64,7 @@ export class Checkpoints {
   }
 
   async #save(): Promise<void> {
-    const { place, confState, partitions } = await this.#state.save();
+    const { place, confState, partitions } = await this.#state.saveAll();
     this.#savedIndex = place.index;
     await this.#shorten({ number: 0, place, confState });
     for (const group of partitions.groups()) await this.#shorten(group);

@@ -97,13 +97,16 @@ export class LeaderDuties {
   #endLeases(now: number): void {
     for (const id of this.#leases.expired(now)) void this.#end(id);
     const checkpoints = this.#leases.checkpoints(now);
-    if (checkpoints.length > 0) this.#order({ leaseCheckpoint: { checkpoints } });
+    if (checkpoints.length === 0) return;
+    this.#order({ leaseCheckpoint: { checkpoints }, decidedAt: this.#state.machine.appliedIndex });
   }
 
   #end(id: bigint): Promise<Answer> {
     const begun = this.#ending.get(id);
     if (begun !== undefined) return begun;
-    const ending = this.#group.order({ leaseRevoke: { id } }).finally(() => {
+    // A revocation and a new grant of the same id may be ahead of this entry in the log.
+    const decidedAt = this.#state.machine.appliedIndex;
+    const ending = this.#group.order({ leaseRevoke: { id }, decidedAt }).finally(() => {
       this.#ending.delete(id);
     });
     this.#ending.set(id, ending);

@@ -2,6 +2,7 @@
 import { emptyBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
+  checkName,
   ClusterError,
   memberIdOf,
   peerFromUrl,
@@ -40,10 +41,17 @@ interface Planned {
 }
 
 function plan(change: MemberChange, members: Members): Planned | ClusterError {
+  const tooLong = "peerUrls" in change ? checkName(change.peerUrls[0] ?? "") : undefined;
+  if (tooLong !== undefined) return tooLong;
   if (change.kind === "add") return planAddition(change, members);
   const known = members.get(Number(change.id));
   if (known === undefined) return new ClusterError("MEMBER_NOT_FOUND");
-  if (change.kind === "remove") return { type: confChangeType.removeNode, member: known };
+  if (change.kind === "remove") {
+    // Raft would drop the removal of the last voter without an answer.
+    const isLast = members.list().every((member) => member === known || member.isLearner);
+    if (isLast) return new ClusterError("MEMBERS_STARTED_TOO_FEW");
+    return { type: confChangeType.removeNode, member: known };
+  }
   if (change.kind === "update") {
     const { peerUrls } = change;
     const isSame = memberIdFrom(peerUrls) === Number(known.id);

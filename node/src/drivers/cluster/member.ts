@@ -5,7 +5,9 @@
 import { defined, refused, type Result } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import {
+  checkProposal,
   ClusterError,
+  isGrowing,
   type ClusterBackend,
   type ClusterHeader,
   type ClusterStatus,
@@ -33,6 +35,7 @@ import { peerMessageWire, type PeerAnswer, type Question } from "./peer-messages
 import { OwnPresence, type Presence } from "./presence.ts";
 import type { Answer } from "./proposals.ts";
 import { Questions, type Asked } from "./questions.ts";
+import { Reclaimer } from "./reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
 import { SpaceWatch, type SpaceLimits } from "./space-watch.ts";
 import { StateExchange } from "./state-exchange.ts";
@@ -85,6 +88,7 @@ export class ClusterMember implements ClusterBackend {
   readonly #exchange: StateExchange;
   readonly #duties: LeaderDuties;
   readonly #presence: OwnPresence;
+  readonly #reclaimer: Reclaimer;
   readonly #space: SpaceWatch;
   readonly #held: HeldWrites;
   #follower: ChainFollower | undefined;
@@ -132,7 +136,8 @@ export class ClusterMember implements ClusterBackend {
       applier: this.#applier,
     });
     this.#duties = new LeaderDuties({ group: first, state, clock });
-    this.#space = new SpaceWatch({ ...options, group: first, state });
+    this.#reclaimer = new Reclaimer({ ...parts, table, checkpoints: this.#checkpoints });
+    this.#space = new SpaceWatch({ ...options, group: first, state, reclaimer: this.#reclaimer });
     this.#presence = new OwnPresence({ memberId, group: first, state });
     this.partitions = new PartitionDesk({ ...parts, first });
     this.#others.follow();
@@ -170,13 +175,16 @@ export class ClusterMember implements ClusterBackend {
     this.#questions.close();
     this.#held.close();
     this.#applier.close();
-    await Promise.all([this.#group.close(), this.#others.close()]);
+    await Promise.all([this.#group.close(), this.#others.close(), this.#reclaimer.close()]);
     await this.#options.wire.stop();
-    await this.#checkpoints.close();
+    await this.#checkpoints.flush();
     await this.#raftLog.close();
   }
 
   async propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
+    const error = checkProposal(request);
+    if (error !== undefined) return refused(error);
+    if (this.#space.isOverQuota && isGrowing(request)) await this.#space.look();
     const propose = (): Promise<Answer> =>
       this.#state.partitions.isWhole
         ? this.#group.propose(request)
@@ -224,6 +232,8 @@ export class ClusterMember implements ClusterBackend {
 
   async timeToLive(lease: bigint): Promise<{ readonly ttl: bigint; readonly granted: bigint }> {
     const ttl = await this.#askLeader({ timeToLive: { lease } });
+    // A follower may not know the lease yet, or still know an earlier one of the same id.
+    await this.#group.read();
     return { ttl, granted: BigInt(this.machine.leases.get(lease)?.ttl ?? 0) };
   }
 
@@ -236,7 +246,8 @@ export class ClusterMember implements ClusterBackend {
   }
 
   async changeMembers(change: MemberChange): Promise<Result<MembersChanged, ClusterError>> {
-    if (change.kind === "promote") {
+    // The id travels to the leader as a safe integer, which not every 64-bit id is.
+    if (change.kind === "promote" && change.id <= Number.MAX_SAFE_INTEGER) {
       const error = await this.#askLeader({ promote: { member: Number(change.id) } }).then(
         () => undefined,
         asClusterError,
@@ -250,9 +261,8 @@ export class ClusterMember implements ClusterBackend {
     return this.partitions.moveLeader(firstGroup, target);
   }
 
-  /** RocksDB does so by itself. */
   defragment(): Promise<void> {
-    return Promise.resolve();
+    return this.#reclaimer.defragment();
   }
 
   snapshot(): AsyncIterable<Uint8Array> {
@@ -282,6 +292,7 @@ export class ClusterMember implements ClusterBackend {
       this.#exchange.tick();
       this.#duties.tick();
       this.#presence.tick();
+      this.#reclaimer.tick();
       this.#space.tick();
       this.#held.tick();
       this.#follower?.tick();

@@ -1,7 +1,7 @@
 /** What an operator asks about the partitions of a cluster, through any of its members. */
 import { bytesFromLatin1, defined, emptyBytes, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { ClusterError, type Partition, type PartitionControl } from "#cluster";
+import { checkName, ClusterError, type Partition, type PartitionControl } from "#cluster";
 import type { Clock } from "#ports";
 import { none } from "#raft";
 import type { Group } from "./group.ts";
@@ -34,6 +34,8 @@ export class PartitionDesk implements PartitionControl {
   /** Resolves when its own group has taken over, or will do so a little later. */
   async split(key: Uint8Array): Promise<etcd.Partition> {
     const { first, state, clock } = this.#parts;
+    const error = checkName(key);
+    if (error !== undefined) throw error;
     const answer = await first.propose({ partitions: { split: { key }, order: undefined } });
     if (answer.kind === "refused") throw answer.error;
     const added = (): Partition =>
@@ -50,6 +52,8 @@ export class PartitionDesk implements PartitionControl {
     const { state, groupOf, memberId, ask } = this.#parts;
     const partition = state.partitions.list().find((one) => one.number === number);
     if (partition === undefined) throw new ClusterError("PARTITION_NOT_FOUND");
+    // The id travels to the leader as a safe integer, which not every 64-bit id is.
+    if (state.members.get(Number(target)) === undefined) throw new ClusterError("TRANSFEREE_BAD");
     const { group } = partition;
     const lead = groupOf(group)?.status.lead ?? none;
     if (lead === none) throw new ClusterError("NO_LEADER");

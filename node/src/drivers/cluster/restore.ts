@@ -1,7 +1,14 @@
 /** Makes the first member of a new cluster from what `backup` wrote. */
-import { assert, ChainError, concatBytes, emptyBytes, equalBytes } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
-import { clusterIdOf, Members, reservedIdsFromEntry, reservedIdsKey, restoredNote } from "#cluster";
+import { ChainError, concatBytes, emptyBytes, equalBytes } from "@pyralog/chain/base";
+import { CodecError, type etcd, type Message } from "@pyralog/chain/codec";
+import {
+  clusterIdOf,
+  Members,
+  reservedIdsFromEntry,
+  reservedIdsKey,
+  restoredNote,
+  tableKeyBytesMax,
+} from "#cluster";
 import type { Table, TableWrite } from "#ports";
 import { GroupTable } from "#storage";
 import { backupMagic, lengthBytes, recordWire } from "./backup.ts";
@@ -30,7 +37,8 @@ export async function restoreState(parts: {
   for await (const { keys, values } of recordsOf(parts.file)) {
     for (const [index, key] of keys.entries()) {
       const value = values[index] ?? emptyBytes;
-      if (equalBytes(key, aboutKey)) about = aboutWire.decode(value);
+      if (key.length > tableKeyBytesMax) throw unknown();
+      if (equalBytes(key, aboutKey)) about = decoded(aboutWire, value);
       else batch.push({ key, value });
       bytes += value.length;
     }
@@ -39,7 +47,7 @@ export async function restoreState(parts: {
     [batch, bytes] = [[], 0];
   }
   await table.write(batch);
-  assert(about.index >= firstPlace.index, "a backup says how far it goes");
+  if (about.index < firstPlace.index) throw unknown();
   const members = new Members([parts.member]);
   // Its log begins anew behind that entry, and so do the terms.
   const own = {
@@ -77,7 +85,15 @@ async function* recordsOf(
     const prefix = await bytes.take(lengthBytes);
     const length = new DataView(prefix.buffer, prefix.byteOffset).getUint32(0);
     if (length === 0) return;
-    yield recordWire.decode(await bytes.take(length));
+    yield decoded(recordWire, await bytes.take(length));
+  }
+}
+
+function decoded<Value>(wire: Message<Value>, bytes: Uint8Array): Value {
+  try {
+    return wire.decode(bytes);
+  } catch (error) {
+    throw error instanceof CodecError ? unknown() : error;
   }
 }
 

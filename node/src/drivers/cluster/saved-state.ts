@@ -47,6 +47,8 @@ export class SavedState {
   clusterId = 0n;
   /** The last applied entry. */
   place: EntryId = { index: 0, term: 0 };
+  /** Bytes of the entries that were applied since the last save. */
+  replayBytes = 0;
   #saving: Promise<SavedPlace> | undefined;
   #replaced: Promise<void> = Promise.resolve();
 
@@ -86,7 +88,13 @@ export class SavedState {
     machine.loaded();
   }
 
-  /** Everything applied by now survives a crash. Resolves with how far that is. */
+  /** As `save`, but never content with a save that began before the call. */
+  async saveAll(): Promise<SavedPlace> {
+    await this.#saving;
+    return this.save();
+  }
+
+  /** Saves what is applied, or joins the save in progress. Resolves with how far that goes. */
   save(): Promise<SavedPlace> {
     this.#saving ??= this.#replaced
       .then(() => this.#save())
@@ -101,6 +109,7 @@ export class SavedState {
     const { table } = this.partitions;
     const members = this.members.list();
     const about = { ...place, confState, members, clusterId, partitions: table };
+    this.replayBytes = 0;
     const { writes, saved } = this.machine.takeChanges();
     await this.#table.write([...writes, { key: aboutKey, value: aboutWire.encode(about) }]);
     saved();
@@ -117,12 +126,12 @@ export class SavedState {
    * old one; nothing is saved meanwhile.
    */
   async replace(staged: Staged): Promise<void> {
-    await this.#saving;
     this.#replaced = this.#replace(staged);
     await this.#replaced;
   }
 
   async #replace(staged: Staged): Promise<void> {
+    await this.#saving;
     await staged.commit();
     const machine = new KeyValueMachine({ committed: this.#table.reader() });
     await this.#load(machine);

@@ -1,9 +1,10 @@
 /** v3electionpb.Election: who of several leads, and what it proclaims. */
 import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
 import { assert, equalBytes } from "@pyralog/chain/base";
+import { ClusterError } from "#cluster";
 import { valueOf, type ClusterDoor } from "../cluster-door.ts";
 import { GrpcError, streaming, unary, type Caller, type Methods } from "../grpc/index.ts";
-import { changed, createdAt, giveUpTurn, keysUnder, takeTurn } from "../turns.ts";
+import { changed, createdAt, giveUpTurn, keyOfTurn, keysUnder, takeTurn } from "../turns.ts";
 
 const header = optional(1, etcd.responseHeaderWire);
 const leaderKeyWire = message("v3electionpb.LeaderKey", {
@@ -42,9 +43,9 @@ export function electionMethods(door: ClusterDoor): Methods {
     "/v3electionpb.Election/Campaign": unary(campaign, async (request, caller) => {
       const { key, revision, lease } = await takeTurn(door, { request, caller });
       const { value } = request;
-      const own = valueOf(door.backend.machine.range({ ...etcd.rangeRequestWire.empty(), key }));
+      const own = keyOfTurn(door, { key, revision, lease });
       // Whoever had a place already may have come with another value.
-      const isWritten = own.kvs.some((kv) => equalBytes(kv.value, value));
+      const isWritten = own !== undefined && equalBytes(own.value, value);
       if (!isWritten) await writeValue(door, { leader: { key, revision, lease, value }, caller });
       return {
         header: door.header(),
@@ -89,8 +90,11 @@ export function electionMethods(door: ClusterDoor): Methods {
 type LeaderKey = { readonly key: Uint8Array; readonly rev: bigint; readonly lease: bigint };
 
 function known(key: LeaderKey | undefined): LeaderKey {
-  if (key !== undefined) return key;
-  throw new GrpcError({ code: "REFUSED", message: '"leader" field must be provided' });
+  if (key === undefined) {
+    throw new GrpcError({ code: "REFUSED", message: '"leader" field must be provided' });
+  }
+  if (key.key.length === 0) throw new ClusterError("KEY_EMPTY");
+  return key;
 }
 
 /** As long as it leads. */

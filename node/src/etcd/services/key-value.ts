@@ -43,6 +43,7 @@ export function keyValueMethods(door: ClusterDoor): Methods {
     "/etcdserverpb.KV/Compact": unary(
       { request: etcd.compactionRequestWire, response: etcd.compactionResponseWire },
       async (compaction, caller) => {
+        door.assertAdministrator(caller);
         const outcome = await door.propose({ compaction }, caller);
         if (compaction.physical) await door.cleaned();
         return { header: door.header(outcome.revision) };

@@ -1,8 +1,9 @@
 /** v3lockpb.Lock: locks that the server waits for, for clients that are simple. */
 import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
-import type { ClusterDoor } from "../cluster-door.ts";
+import { checkDeleteRangeRequest } from "#cluster";
+import { refuse, type ClusterDoor } from "../cluster-door.ts";
 import { GrpcError, unary, type Methods } from "../grpc/index.ts";
-import { takeTurn } from "../turns.ts";
+import { keyOfTurn, takeTurn } from "../turns.ts";
 
 const header = optional(1, etcd.responseHeaderWire);
 const lockRequestWire = message("v3lockpb.LockRequest", { name: bytes(1), lease: int64(2) });
@@ -16,17 +17,18 @@ export function lockMethods(door: ClusterDoor): Methods {
       { request: lockRequestWire, response: lockResponseWire },
       async (request, caller) => {
         const asked = { ...request, value: new Uint8Array(0) };
-        const { key, lease } = await takeTurn(door, { request: asked, caller });
-        if (door.backend.machine.leases.get(lease) === undefined) {
+        const turn = await takeTurn(door, { request: asked, caller });
+        if (keyOfTurn(door, turn) === undefined) {
           throw new GrpcError({ code: "REFUSED", message: "mutex: session is expired" });
         }
-        return { header: door.header(), key };
+        return { header: door.header(), key: turn.key };
       },
     ),
     "/v3lockpb.Lock/Unlock": unary(
       { request: unlockRequestWire, response: unlockResponseWire },
       async ({ key }, caller) => {
         const deleteRange = { ...etcd.deleteRangeRequestWire.empty(), key };
+        refuse(checkDeleteRangeRequest(deleteRange));
         const { revision } = await door.propose({ deleteRange }, caller);
         return { header: door.header(revision) };
       },

@@ -9,7 +9,7 @@ import { inTime } from "../in-time.ts";
 import { streaming, unary, type Methods, type StreamCall } from "../grpc/index.ts";
 
 /** Whose API this is, as clients ask for it; the second is the format of a backup. */
-const versions = { api: "3.6.16", storage: "3.6.0" } as const;
+export const versions = { api: "3.6.16", storage: "3.6.0" } as const;
 /** Clients take no backup of another length, its hash left out. */
 const snapshotUnitBytes = 512;
 

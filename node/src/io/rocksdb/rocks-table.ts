@@ -157,6 +157,17 @@ export class RocksTable implements Table {
     await this.#database.syncWal();
   }
 
+  /** Rewrites every file, on the engine's own threads. */
+  async defragment(): Promise<void> {
+    await this.#lastWritten;
+    this.#assertOpen();
+    try {
+      await this.#database.compact({ bottommost: true });
+    } catch (error) {
+      throw this.#portError(error);
+    }
+  }
+
   async close(): Promise<void> {
     if (this.#isClosed) return;
     this.#isClosed = true;

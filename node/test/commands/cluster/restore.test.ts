@@ -64,6 +64,15 @@ describe("pyralogd cluster restore", function () {
     assert.ok(!existsSync(join(home, "data/cluster")));
   });
 
+  it("names make-mirror for a snapshot of etcd, and for a copy of its database", async () => {
+    const database = new Uint8Array(4096);
+    database.set([0xed, 0xda, 0x0c, 0xed], 16);
+    for (const bytes of [withHash(database), database]) {
+      writeFileSync(file, bytes);
+      await assert.rejects(restoreCluster({ home, file }), { message: /make-mirror/ });
+    }
+  });
+
   it("takes an epoch for ids above that of the backup and of the data it replaces", async () => {
     assert.match(await restoreCluster({ home, file }), /have epoch 1; .* --min-id-epoch 2$/);
     assert.match(await restoreCluster({ home, file, replace: true }), /have epoch 2;/);

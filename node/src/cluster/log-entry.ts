@@ -1,0 +1,12 @@
+/** Decodes the request in an entry of a Raft log. An entry that is committed must always decode. */
+import { etcd, type DecodeRules } from "@pyralog/chain/codec";
+
+/**
+ * For stored messages that wrap a client's request. The request may already be nested as deeply as
+ * the default rules allow, so its wrappers need more.
+ */
+export const storedRules: Partial<DecodeRules> = { depthMax: 128 };
+
+export function decodeLogEntry(data: Uint8Array): etcd.InternalRaftRequest {
+  return etcd.internalRaftRequestWire.decode(data, storedRules);
+}
