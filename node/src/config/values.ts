@@ -19,7 +19,7 @@ const portMax = 65_535;
 
 /** `tcp://127.0.0.1:26657`, with or without the scheme, IPv6 in brackets. */
 export function tcpAddressFromText(text: string): Result<TcpAddress, string> {
-  const match = /^(?:tcp:\/\/)?(?:\[([0-9a-fA-F:]+)\]|([A-Za-z0-9.-]+)):(\d{1,5})$/.exec(text);
+  const match = /^(?:tcp:\/\/)?(?:\[([0-9a-fA-F:.]+)\]|([\w.-]+)):(\d{1,5})$/.exec(text);
   if (match === null) return refused("is not an address of the form tcp://HOST:PORT");
   const [, six, name, digits] = match;
   const port = Number(digits);
