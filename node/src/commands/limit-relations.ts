@@ -171,7 +171,8 @@ export function heldForOthers(
   const channels = Object.keys(io.queues).length;
   const peers = io.inboundMax;
   return [
-    ["streams that are paused", peers * channels * io.windowBytes],
+    // One window waits in the inbox, and the next in the stream.
+    ["streams that are paused", peers * channels * 2 * io.windowBytes],
     ["messages that have not arrived whole", io.unfinishedBytesMax + messageBytesMax.sync],
     [
       "messages that peers have not taken",

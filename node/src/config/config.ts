@@ -33,6 +33,7 @@ export interface RpcConfig {
   /** Names, besides the loopback's own, under which a loopback listener may be addressed. */
   readonly hostNames: readonly string[];
   readonly corsAllowedOrigins: readonly string[];
+  readonly websocketAllowedOrigins: readonly string[];
   readonly subscriptionClientsMax: number;
   readonly subscriptionsPerClientMax: number;
   readonly broadcastCommitTimeoutMs: number;
@@ -46,6 +47,7 @@ export interface EthereumConfig {
   /** Names, besides the loopback's own, under which a loopback listener may be addressed. */
   readonly hostNames: readonly string[];
   readonly corsAllowedOrigins: readonly string[];
+  readonly websocketAllowedOrigins: readonly string[];
   readonly batchRequestsMax: number;
   readonly bodyBytesMax: number;
 }

@@ -1,6 +1,6 @@
 /** The section on what wallets and tools made for Ethereum ask. */
-import { ok, refused } from "@pyralog/chain/base";
 import type { Config, EthereumConfig } from "./config.ts";
+import { originSettings } from "./origin-settings.ts";
 import { count, text, texts, type ReadSetting } from "./setting.ts";
 import { hostNameFromText, tcpAddressOrNoneFromText } from "./values.ts";
 
@@ -29,15 +29,8 @@ export function ethereum(read: ReadSetting): EthereumConfig {
         parse: hostNameFromText,
       }),
     ),
-    corsAllowedOrigins: read(
-      place,
-      texts("cors_allowed_origins", {
-        initial: ["*"],
-        about: 'Origins of web pages that may ask; wallets in browsers need ["*"].',
-        wanted: 'write a list such as ["https://wallet.example"]',
-        parse: (written) => (written === "" ? refused("holds an empty origin") : ok(written)),
-      }),
-    ),
+    // Wallets in browsers need any origin.
+    ...originSettings(read, { place, cors: ["*"] }),
     batchRequestsMax: read(
       place,
       count("max_request_batch_size", {

@@ -3,6 +3,7 @@ import { ok, refused } from "@pyralog/chain/base";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { ethereum } from "./ethereum-settings.ts";
+import { originSettings } from "./origin-settings.ts";
 import {
   count,
   duration,
@@ -108,7 +109,10 @@ function rpc(read: ReadSetting): Values["rpc"] {
   return { ...rpcDoor(read, place), ...rpcLimits(read, place) };
 }
 
-type RpcDoor = Pick<Values["rpc"], "listen" | "hostNames" | "corsAllowedOrigins">;
+type RpcDoor = Pick<
+  Values["rpc"],
+  "listen" | "hostNames" | "corsAllowedOrigins" | "websocketAllowedOrigins"
+>;
 
 /** Where clients connect, and under which names. */
 function rpcDoor(read: ReadSetting, place: Place): RpcDoor {
@@ -124,15 +128,7 @@ function rpcDoor(read: ReadSetting, place: Place): RpcDoor {
         parse: hostNameFromText,
       }),
     ),
-    corsAllowedOrigins: read(
-      place,
-      texts("cors_allowed_origins", {
-        initial: [],
-        about: 'Origins of web pages that may ask; ["*"] allows every one.',
-        wanted: 'write a list such as ["https://wallet.example"]',
-        parse: (written) => (written === "" ? refused("holds an empty origin") : ok(written)),
-      }),
-    ),
+    ...originSettings(read, { place, cors: [] }),
   };
 }
 

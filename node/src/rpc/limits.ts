@@ -7,6 +7,8 @@ export interface DoorSettings {
   /** Names, besides the loopback's own, under which a loopback listener may be addressed. */
   readonly hostNames?: readonly string[];
   readonly corsAllowedOrigins: readonly string[];
+  /** Any unless given. */
+  readonly websocketAllowedOrigins?: readonly string[];
   /** What the section of config.toml is called that holds all this; `rpc` unless given. */
   readonly section?: string;
 }
@@ -39,14 +41,14 @@ export const limits = {
   replyBytesInFlightMax: 128 * 1024 * 1024,
   /** An answer of this size is given however many wait. */
   replyBytesAlways: 64 * 1024,
-  /** What one WebSocket client may have waiting before it is cut off. */
-  socketBufferBytesMax: 4 * 1024 * 1024,
+  /** Events that may wait for one WebSocket client before it is cut off. Answers slow it down. */
+  socketBufferBytesMax: 16 * 1024 * 1024,
   /** And all of them together; beyond it, whoever has the most waiting is cut off. */
   socketBuffersBytesMax: 128 * 1024 * 1024,
   /** Bytes of WebSocket messages that have not arrived whole, of all clients together. */
   socketUnreadBytesMax: 64 * 1024 * 1024,
-  /** Requests of one WebSocket client that wait while one is carried out. */
-  socketRequestsQueuedMax: 100,
+  /** Requests of one WebSocket client that wait; beyond it, the client is not read from. */
+  socketRequestBytesMax: 64 * 1024,
   /** Events that wait to be matched, and the bytes of their blocks. A block is one. */
   eventsQueuedMax: 1000,
   eventBytesQueuedMax: 64 * 1024 * 1024,

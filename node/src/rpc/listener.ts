@@ -10,10 +10,12 @@ import type { HeldForClients } from "./held-for-clients.ts";
 import type { HttpReply } from "./http-reply.ts";
 import { limits, type DoorSettings } from "./limits.ts";
 import { closed, listening } from "./listening.ts";
-import { corsHeaders, hostRefusal, isOwnHost, isPreflight } from "./origins.ts";
+import { corsHeaders, hostRefusal, isOwnHost, isPreflight, socketRefusal } from "./origins.ts";
+import { Pipelines } from "./pipelines.ts";
 import { isLarge, sendPieces } from "./send-pieces.ts";
 import type { SocketDoor } from "./socket-door.ts";
 import { answerUnreadRequests, closingReply } from "./unread-requests.ts";
+import { upgradingOnlyWebSockets } from "./upgrades.ts";
 
 export interface RpcServer {
   /** The port it listens on, once it does. @throws the system's error where it cannot listen. */
@@ -43,10 +45,11 @@ const busy: HttpReply = {
 
 export function createListener(options: ListenerOptions): RpcServer {
   const { settings, sockets, timers } = options;
-  const server = createHttpServer();
-  answerUnreadRequests(server, timers);
+  const server = createHttpServer(options.socketPath);
+  const pipelines = new Pipelines(timers);
+  answerUnreadRequests(server, { timers, pipelines });
   server.on("request", (request, response) => {
-    void answer({ request, response, options });
+    pipelines.inTurn(response, () => void answer({ request, response, options }));
   });
   server.on("upgrade", (request, ...[socket, head]) => {
     upgrade(request, { socket, head, options });
@@ -60,8 +63,9 @@ export function createListener(options: ListenerOptions): RpcServer {
   };
 }
 
-function createHttpServer(): Server {
+function createHttpServer(socketPath: string | undefined): Server {
   const server = createServer({
+    IncomingMessage: upgradingOnlyWebSockets(socketPath),
     maxHeaderSize: limits.headerBytesMax,
     headersTimeout: limits.headersTimeoutMs,
     requestTimeout: limits.requestTimeoutMs,
@@ -71,15 +75,12 @@ function createHttpServer(): Server {
   server.maxConnections = limits.connectionsMax;
   // Whoever does not take its answer is not waited for.
   server.setTimeout(limits.keepAliveMs);
-  return server;
+  // A client that has sent everything and shut down its side still gets its answers.
+  return Object.assign(server, { httpAllowHalfOpen: true });
 }
 
-function forbidden(
-  host: string | undefined,
-  settings: DoorSettings,
-): HttpReply & { readonly type: string } {
-  const type = "text/plain; charset=utf-8";
-  return { status: 403, type, body: hostRefusal(host, settings.section), close: true };
+function forbidden(body: string): HttpReply & { readonly type: string } {
+  return { status: 403, type: "text/plain; charset=utf-8", body, close: true };
 }
 
 async function answer(exchange: {
@@ -102,7 +103,7 @@ async function answer(exchange: {
   response.setHeader("X-Server-Time", String(clock.now() / 1_000_000_000n));
   try {
     const { host } = request.headers;
-    if (!isOwnHost(host, settings)) send(response, forbidden(host, settings));
+    if (!isOwnHost(host, settings)) send(response, forbidden(hostRefusal(host, settings.section)));
     else if (isPreflight(asked) && settings.corsAllowedOrigins.length > 0) {
       send(response, { status: 204, body: "" });
     } else await sendBounded(response, { reply: await http.reply(request), held, timers });
@@ -129,6 +130,8 @@ async function sendBounded(
     send(response, busy);
     return;
   }
+  // A response that is closed already never says so again.
+  if (response.destroyed) return;
   held.replyBytes += length;
   response.once("close", () => {
     held.replyBytes -= length;
@@ -162,12 +165,12 @@ function upgrade(
   },
 ): void {
   const { socket, head, options } = door;
-  const { settings, sockets, socketPath } = options;
-  const { host } = request.headers;
+  const { settings, sockets } = options;
+  const { host, origin } = request.headers;
   socket.on("error", () => socket.destroy());
-  if (!isOwnHost(host, settings)) {
-    socket.end(closingReply(forbidden(host, settings)));
-  } else if (socketPath === undefined || request.url?.split("?")[0] === socketPath) {
-    sockets.upgrade(request, { socket, head });
-  } else socket.end("HTTP/1.1 404 Not Found\r\nConnection: close\r\n\r\n");
+  const refusal = isOwnHost(host, settings)
+    ? socketRefusal(origin, settings)
+    : hostRefusal(host, settings.section);
+  if (refusal === undefined) sockets.upgrade(request, { socket, head });
+  else socket.end(closingReply(forbidden(refusal)), () => socket.destroy());
 }

@@ -97,6 +97,18 @@ export function hostRefusal(host: string | undefined, section = "rpc"): string {
   return `This node does not answer to the host name ${name}. To allow it, add it to ${setting}.\n`;
 }
 
+/** Why this page may not open a WebSocket, if it may not. Only browsers must send an origin. */
+export function socketRefusal(
+  origin: string | undefined,
+  settings: DoorSettings,
+): string | undefined {
+  const { websocketAllowedOrigins = ["*"], section = "rpc" } = settings;
+  if (origin === undefined || isAllowed(origin, websocketAllowedOrigins)) return undefined;
+  const name = JSON.stringify(origin.slice(0, hostShownMax));
+  const setting = `websocket_allowed_origins under [${section}] in config.toml`;
+  return `The origin ${name} may not open a WebSocket here. To allow it, add it to ${setting}.\n`;
+}
+
 function isLoopback(host: string): boolean {
   return host === "localhost" || host === "::1" || host === "[::1]" || host.startsWith("127.");
 }

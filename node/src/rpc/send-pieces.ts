@@ -32,7 +32,7 @@ export async function sendPieces(
 }
 
 /** @yields parts that make up the text; none ends inside a character */
-function* piecesOf(text: string): Generator<string> {
+export function* piecesOf(text: string): Generator<string> {
   let from = 0;
   while (from < text.length) {
     const isCut = isHighSurrogate(text.charCodeAt(from + pieceLength - 1));

@@ -1,7 +1,8 @@
 /**
- * Requests over a WebSocket: one after the other for each client, which is not read from while one
- * is carried out. A client that sends nothing for too long, too much at once, or that does not take
- * what it asked for, is cut off.
+ * Requests over a WebSocket, one after the other for each client. A client that asks faster than it
+ * is answered, or than it reads, is slowed down: the next request waits for the last answer to
+ * leave, and the socket is not read while many wait. Events cannot be slowed down, so a client that
+ * falls too far behind them is cut off, as is one that shows no sign of life.
  */
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
@@ -11,14 +12,18 @@ import type { HeldForClients } from "./held-for-clients.ts";
 import { remoteOf } from "./http-door.ts";
 import { limits } from "./limits.ts";
 import type { SocketHolder, SocketMemory } from "./socket-memory.ts";
+import { SocketOutbox } from "./socket-outbox.ts";
 import type { Client } from "./subscriptions.ts";
 
-/** Pings and pongs travel only while less than this waits to be sent. */
-const controlBufferBytesMax = 64 * 1024;
+/** Pongs travel only while less than this waits in the socket: more than the outbox puts there. */
+const controlBufferBytesMax = 1024 * 1024;
+/** The least that a frame takes on the wire, so that empty ones count too. */
+const frameHeaderBytes = 6;
 /** How long a client that is cut off may take to say goodbye. */
 const farewellMs = 1000;
 const policyViolation = 1008;
 const goingAway = 1001;
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 interface SocketDoorOptions {
   /** Nothing where no answer is wanted. */
@@ -93,9 +98,11 @@ class SocketClient implements Client, SocketHolder {
   readonly remote: string;
   readonly #socket: WebSocket;
   readonly #options: SocketClientOptions;
-  readonly #requests: string[] = [];
+  readonly #outbox: SocketOutbox;
+  readonly #requests: Uint8Array[] = [];
+  #requestBytes = 0;
   unreadBytes = 0;
-  #busy = false;
+  #state: "idle" | "executing" | "sending" = "idle";
   #heardMs: number;
 
   constructor(socket: WebSocket, options: SocketClientOptions) {
@@ -103,6 +110,7 @@ class SocketClient implements Client, SocketHolder {
     this.#options = options;
     this.remote = options.remote;
     this.#heardMs = options.clock.monotonicMs();
+    this.#outbox = new SocketOutbox(socket, () => this.#hear());
     socket.on("message", (frame: Buffer) => this.#take(frame));
     socket.on("ping", (payload: Buffer) => {
       this.#hear();
@@ -112,13 +120,13 @@ class SocketClient implements Client, SocketHolder {
     socket.on("error", (error) => options.log.write("debug", "A client broke off.", { error }));
     socket.on("close", () => {
       // What still waits is nobody's: a subscription would stay for ever.
-      this.#requests.length = 0;
+      this.#forget();
       options.closed();
     });
   }
 
   get unsentBytes(): number {
-    return this.#socket.bufferedAmount;
+    return this.#outbox.unsentBytes;
   }
 
   /** So many bytes more have come; `#take` is told once they are a message. */
@@ -128,11 +136,8 @@ class SocketClient implements Client, SocketHolder {
   }
 
   deliver(text: string): boolean {
-    if (this.#socket.readyState !== WebSocket.OPEN) return true;
-    if (this.#socket.bufferedAmount > limits.socketBufferBytesMax) return false;
-    this.#socket.send(text);
-    // What the system takes at once never waits here.
-    if (this.#socket.bufferedAmount > 0) this.#options.memory.sending();
+    if (this.#outbox.eventBytes > limits.socketBufferBytesMax) return false;
+    this.#send(text, "event");
     return true;
   }
 
@@ -141,12 +146,14 @@ class SocketClient implements Client, SocketHolder {
   }
 
   close(code: number, reason: string): void {
-    this.#requests.length = 0;
+    this.#forget();
     this.#socket.close(code, reason);
     this.#options.timers.after(farewellMs, () => this.#socket.terminate());
   }
 
   ping(): void {
+    // Its pong may wait unread behind its own requests.
+    if (this.#state === "executing" && this.#socket.isPaused) this.#hear();
     const silentMs = this.#options.clock.monotonicMs() - this.#heardMs;
     if (silentMs > limits.silenceMaxMs) this.#socket.terminate();
     else if (this.#socket.readyState === WebSocket.OPEN) this.#socket.ping();
@@ -156,26 +163,42 @@ class SocketClient implements Client, SocketHolder {
     this.#heardMs = this.#options.clock.monotonicMs();
   }
 
-  #take(frame: Buffer): void {
+  #send(text: string, kind: "answer" | "event"): void {
+    if (this.#socket.readyState !== WebSocket.OPEN) return;
+    this.#outbox.push(text, kind);
+    // What the system takes at once never waits here.
+    if (this.#outbox.unsentBytes > 0) this.#options.memory.sending();
+  }
+
+  #forget(): void {
+    this.#requests.length = 0;
+    this.#outbox.clear();
+    this.#socket.resume();
+  }
+
+  #take(frame: Uint8Array): void {
     this.#hear();
     this.unreadBytes = 0;
-    if (this.#requests.length >= limits.socketRequestsQueuedMax) {
-      this.cutOff("too many requests at once");
-      return;
-    }
-    this.#requests.push(new TextDecoder("utf-8", { ignoreBOM: true }).decode(frame));
-    if (!this.#busy) void this.#work();
+    if (this.#socket.readyState !== WebSocket.OPEN) return;
+    this.#requests.push(frame);
+    this.#requestBytes += frameHeaderBytes + frame.length;
+    // `ws` still delivers the rest of the chunk that it has read, which is bounded.
+    if (this.#requestBytes > limits.socketRequestBytesMax) this.#socket.pause();
+    if (this.#state === "idle") void this.#work();
   }
 
   async #work(): Promise<void> {
-    this.#busy = true;
-    this.#socket.pause();
-    for (let text = this.#requests.shift(); text !== undefined; text = this.#requests.shift()) {
-      const reply = await this.#options.replyTo(text, this);
-      if (reply !== undefined && !this.deliver(reply)) this.cutOff("answers are not read");
+    for (let frame = this.#requests.shift(); frame !== undefined; frame = this.#requests.shift()) {
+      this.#state = "executing";
+      const reply = await this.#options.replyTo(decoder.decode(frame), this);
+      if (reply !== undefined) this.#send(reply, "answer");
+      if (this.#socket.isPaused) this.#hear();
+      this.#state = "sending";
+      await this.#outbox.answersSent();
+      this.#requestBytes -= frameHeaderBytes + frame.length;
+      if (this.#requestBytes <= limits.socketRequestBytesMax) this.#socket.resume();
       if (this.#requests.length > 0) await this.#options.timers.pause();
     }
-    this.#busy = false;
-    this.#socket.resume();
+    this.#state = "idle";
   }
 }

@@ -206,14 +206,14 @@ export class Subscriptions {
     this.#draining = false;
   }
 
-  /** Gives how many queries were asked. */
+  /** Gives the work done, in matches. Bytes count too: sockets send only between two slices. */
   async #publish(published: Published): Promise<number> {
     const all = this.#all();
     const wanting = all.filter(({ query }) => matchesQuery(query, published.flat));
     if (wanting.length === 0) return all.length;
     const body = await published.body();
     for (const subscription of wanting) this.#send(subscription, body);
-    return all.length;
+    return all.length + Math.floor(body.length / 1024);
   }
 
   #all(): readonly Subscription[] {

@@ -6,6 +6,7 @@ import { STATUS_CODES, type Server, type ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Timers } from "#ports";
 import { limits } from "./limits.ts";
+import type { Pipelines } from "./pipelines.ts";
 import { errorToText } from "./response.ts";
 import { RpcError } from "./rpc-error.ts";
 
@@ -29,15 +30,22 @@ const tooLong = errorToText(
   }),
 );
 
-export function answerUnreadRequests(server: Server, timers: Timers): void {
+export function answerUnreadRequests(
+  server: Server,
+  { timers, pipelines }: { readonly timers: Timers; readonly pipelines: Pipelines },
+): void {
   const answers = new WeakMap<Duplex, ServerResponse>();
   server.prependListener("request", ({ socket }, response: ServerResponse) => {
-    answers.set(socket, response);
-    response.once("close", () => answers.delete(socket));
+    if (response.socket !== null) answers.set(socket, response);
+    else response.once("socket", () => answers.set(socket, response));
+    response.once("close", () => {
+      if (answers.get(socket) === response) answers.delete(socket);
+    });
   });
   server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
     // What is sent after the refusal cannot be read either.
     if (socket.writableEnded) return;
+    if (error.code === "ERR_HTTP_REQUEST_TIMEOUT" && pipelines.has(socket)) return;
     // Words in the midst of another answer would be taken for a part of it.
     if (!socket.writable || answers.get(socket)?.headersSent === true) {
       socket.destroy();
