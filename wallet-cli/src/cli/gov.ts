@@ -5,8 +5,8 @@ import { run, textOf } from "./run.ts";
 export function defineGov(gov: Command): void {
   gov
     .command("propose <file>")
-    .description("a proposal in JSON: title, summary, and the messages to carry out")
-    .option("--deposit <coins>", "how much to put down (default: what a vote needs to begin)")
+    .description("a proposal in JSON, as for the Cosmos SDK: title, summary, messages, deposit")
+    .option("--deposit <coins>", "how much to put down (default: the file's, else the minimum)")
     .action(
       run(({ commands, context, args: [file = ""], own: { deposit } }) =>
         commands.propose(context, {

@@ -23,6 +23,7 @@ export { fetchRound, type Round } from "./fetch-round.ts";
 export { fetchPool, fetchTransfers } from "./fetch-shielded.ts";
 export { fetchStatus, type NodeStatus } from "./fetch-status.ts";
 export { fetchValidatorAddresses } from "./fetch-validators.ts";
+export { fetchPowerRules, fetchRecentSigners, type PowerRules } from "./fetch-voting.ts";
 export { findTx, type FoundTx } from "./find-tx.ts";
 export { queryApp, type Query } from "./query-app.ts";
 export { createRpc, type Rpc } from "./rpc.ts";

@@ -25,7 +25,24 @@ export async function queryApp<Request, Response>(
   query: Query<Request, Response>,
 ): Promise<Response> {
   const { path, method, request, height } = query;
-  const data = hexFromBytes(method.request.encode(request));
+  const data = method.request.encode(request);
+  return method.response.decode(await queryBytes(rpc, { path, data, height }));
+}
+
+/** The raw value under a key of a module's state; empty if there is none. */
+export function queryStore(
+  rpc: Rpc,
+  { module, key }: { readonly module: string; readonly key: Uint8Array },
+): Promise<Uint8Array> {
+  return queryBytes(rpc, { path: `/store/${module}/key`, data: key, height: undefined });
+}
+
+async function queryBytes(
+  rpc: Rpc,
+  query: { readonly path: string; readonly data: Uint8Array; readonly height: bigint | undefined },
+): Promise<Uint8Array> {
+  const { path, height } = query;
+  const data = hexFromBytes(query.data);
   const at = height === undefined ? {} : { height: height.toString() };
   const asked = await rpc.call("abci_query", { path, data, prove: false, ...at });
   const answer = member(asked, "response");
@@ -40,5 +57,5 @@ export async function queryApp<Request, Response>(
     });
   }
   const value = member(answer, "value");
-  return method.response.decode(bytesFromBase64(typeof value === "string" ? value : ""));
+  return bytesFromBase64(typeof value === "string" ? value : "");
 }

@@ -1,7 +1,15 @@
 /** What every command has at hand: home, streams, node, keys, and somebody to ask. */
+import { equalBytes } from "@pyralog/chain/base";
 import { createRpc, fetchChain, type Chain, type Rpc } from "#client";
 import { isKeyName, KeystoreError, Keystore, loadDevPassword, type SecretPart } from "#keystore";
-import { addressFromText, bech32FromAddress, hexFromAddress, isAddressLike, Output } from "#render";
+import {
+  addressFromText,
+  bech32FromAddress,
+  hasAddressShape,
+  hexFromAddress,
+  isAddressLike,
+  Output,
+} from "#render";
 import { usage } from "./command-error.ts";
 import { findLocalNetwork } from "./local-network.ts";
 import { passwordsFromFile } from "./password-file.ts";
@@ -104,17 +112,37 @@ export class Context {
 
   /** A key's name, or an address of the chain. */
   party(text: string, prefix: string): Party {
-    if (isKeyName(text) && !isAddressLike(text)) {
+    // No key name is long enough to be an address.
+    if (this.keystore.has(text) || (isKeyName(text) && !isAddressLike(text))) {
       return { address: this.keystore.show(text).address, name: text };
     }
     const address = addressFromText(text, prefix);
     return { address, name: undefined };
   }
 
+  /** The name of the key that `text` names or is the address of. @throws CommandError `USAGE` */
+  keyName(text: string): string {
+    if (!hasAddressShape(text)) return text;
+    // The node may not have been asked yet, and the key is the same under every prefix.
+    const prefix = /^(.+)1/.exec(text)?.[1]?.toLowerCase() ?? this.prefix;
+    const address = addressFromText(text, /^0x/i.test(text) ? this.prefix : prefix);
+    const names = this.keystore
+      .list()
+      .filter((key) => equalBytes(key.address, address))
+      .map(({ name }) => name);
+    const [only] = names;
+    if (only !== undefined && names.length === 1) return only;
+    throw usage(
+      only === undefined
+        ? `no key here has the address ${text}; \`pyralog keys list\` shows those that there are`
+        : `several keys have the address ${text}; name one: ${names.join(", ")}`,
+    );
+  }
+
   /** `--from`, else the setting, else the only key that there is. @throws CommandError `USAGE` */
   fromName(): string {
     const named = this.options.from ?? this.settings.from;
-    if (named !== undefined) return named;
+    if (named !== undefined) return this.keyName(named);
     const keys = this.keystore.list();
     const [only] = keys;
     if (only !== undefined && keys.length === 1) return only.name;

@@ -1,7 +1,7 @@
 /** What `network.json` of a local network in the home tells the wallet. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { readTextFile } from "#keystore";
+import { parseJson, readInputFile } from "./json-input.ts";
 
 export interface LocalNetwork {
   readonly rpc: string;
@@ -14,7 +14,7 @@ export interface LocalNetwork {
 export function findLocalNetwork(home: string): LocalNetwork | undefined {
   const path = join(home, "network.json");
   if (!existsSync(path)) return undefined;
-  const json: unknown = JSON.parse(readTextFile(path));
+  const json = parseJson(readInputFile(path), path);
   const rpc = at(json, ["clusters", "0", "nodes", "0", "rpc"]);
   const prefix = at(json, ["prefix"]);
   if (typeof rpc !== "string" || typeof prefix !== "string") return undefined;

@@ -4,6 +4,7 @@ import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { readTextFile } from "#keystore";
 import { usage } from "./command-error.ts";
+import { assertNoRepeats, isObject } from "./json-input.ts";
 
 export const settingNames = ["node", "from", "gas-price", "prefix"] as const;
 export type SettingName = (typeof settingNames)[number];
@@ -54,15 +55,12 @@ function parsed(path: string): Readonly<Record<string, string>> {
     const [place = ""] = /\(line \d+ column \d+\)/.exec(String(error)) ?? [];
     throw usage(`${path} is not JSON; correct it ${place} or remove it`.replace("  ", " "));
   }
-  if (isTexts(json)) return json;
-  throw usage(`${path} must hold texts only, as {"node": "http://127.0.0.1:26657"}`);
-}
-
-function isTexts(json: unknown): json is Readonly<Record<string, string>> {
-  return (
-    typeof json === "object" &&
-    json !== null &&
-    !Array.isArray(json) &&
-    Object.values(json).every((value) => typeof value === "string")
-  );
+  assertNoRepeats(text, path);
+  const example = '{"node": "http://127.0.0.1:26657"}';
+  if (!isObject(json)) throw usage(`${path} must hold texts only, as ${example}`);
+  const texts = Object.entries(json).map(([name, value]) => {
+    if (typeof value === "string") return [name, value] as const;
+    throw usage(`${path} must hold texts only, as ${example}; ${name} is none`);
+  });
+  return Object.fromEntries(texts);
 }

@@ -30,6 +30,11 @@ export function isAddressLike(text: string): boolean {
   return /^0x/i.test(text) || /^[a-z0-9]{1,83}1[02-9ac-hj-np-z]{6,}$/i.test(text);
 }
 
+/** Long enough to be meant as an address, valid or not; `node1staking` and `0xBob` are names. */
+export function hasAddressShape(text: string): boolean {
+  return /^(?:0x[0-9a-z]{32,}|[0-9a-f]{40}|[a-z0-9]+1[a-z0-9]{32,})$/i.test(text.trim());
+}
+
 function fromHex(text: string, prefix: string): Uint8Array {
   const digits = text.slice(2);
   if (!/^[0-9a-fA-F]{40}$/.test(digits)) {

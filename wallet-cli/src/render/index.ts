@@ -10,8 +10,14 @@ export {
   type Amount,
   type Unit,
 } from "./amount.ts";
-export { addressFromText, bech32FromAddress, hexFromAddress, isAddressLike } from "./address.ts";
+export {
+  addressFromText,
+  bech32FromAddress,
+  hasAddressShape,
+  hexFromAddress,
+  isAddressLike,
+} from "./address.ts";
 export { Output, type JsonValue, type Result, type Streams } from "./output.ts";
-export { plain } from "./plain.ts";
+export { paragraphs, plain } from "./plain.ts";
 export { RenderError, type RenderErrorCode } from "./render-error.ts";
 export { tableFromRows } from "./table.ts";

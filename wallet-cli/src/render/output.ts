@@ -2,7 +2,7 @@
  * Where a command's words go. With `--json` standard output carries exactly one object, and all
  * that is meant for people goes to standard error; without it the answer is text.
  */
-import { plain } from "./plain.ts";
+import { plain, withoutControls } from "./plain.ts";
 
 export type JsonValue =
   string | number | boolean | null | readonly JsonValue[] | { readonly [name: string]: JsonValue };
@@ -54,5 +54,5 @@ export class Output {
 
 /** Names of units and chains come from the node: none may move the cursor over what was said. */
 function harmless(text: string): string {
-  return text.split("\n").map(plain).join("\n");
+  return text.split(/\r?\n/).map(withoutControls).join("\n");
 }

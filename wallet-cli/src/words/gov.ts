@@ -3,6 +3,7 @@ import { authMsgUpdateParamsWire, consensusMsgUpdateParamsWire } from "@pyralog/
 import { govWires } from "@pyralog/governance/gov";
 import { membershipWires } from "@pyralog/governance/membership";
 import { mintWires } from "@pyralog/governance/mint";
+import { withPoint } from "./message-json.ts";
 import { coinsText, sentence, type Sentence } from "./sentence.ts";
 
 export const optionNames: ReadonlyMap<number, string> = new Map([
@@ -38,6 +39,25 @@ export const govSentences: readonly Sentence[] = [
   ),
   sentence(govWires.voteWeightedWire, ({ proposalId, options }) => {
     const parts = options.map(({ option, weight }) => `${weight} ${optionText(option)}`);
+    return `votes ${parts.join(", ")} on proposal ${proposalId}`;
+  }),
+  sentence(govWires.legacyContentWire, () => "adopts a text proposal, which changes nothing"),
+  sentence(
+    govWires.oldSubmitWire,
+    ({ initialDeposit }, speaker) =>
+      `proposes a text with a deposit of ${coinsText(initialDeposit, speaker)}`,
+  ),
+  sentence(
+    govWires.oldDepositMessageWire,
+    ({ proposalId, amount }, speaker) =>
+      `deposits ${coinsText(amount, speaker)} for proposal ${proposalId}`,
+  ),
+  sentence(
+    govWires.oldVoteWire,
+    ({ proposalId, option }) => `votes ${optionText(option)} on proposal ${proposalId}`,
+  ),
+  sentence(govWires.oldVoteWeightedWire, ({ proposalId, options }) => {
+    const parts = options.map(({ option, weight }) => `${withPoint(weight)} ${optionText(option)}`);
     return `votes ${parts.join(", ")} on proposal ${proposalId}`;
   }),
   sentence(govWires.cancelWire, ({ proposalId }) => `takes back proposal ${proposalId}`),

@@ -2,7 +2,8 @@
  * What messages say, in plain words: a table that each module's file here fills. A message that is
  * not in it is shown field by field, so that nobody signs what they cannot read.
  */
-import type { Any, Message } from "@pyralog/chain/codec";
+import { keyWire, type Any, type Message } from "@pyralog/chain/codec";
+import { govWires } from "@pyralog/governance/gov";
 import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
 import { govSentences } from "./gov.ts";
@@ -12,7 +13,8 @@ import { shieldedSentences } from "./shielded.ts";
 import { stakingSentences } from "./staking.ts";
 
 export { optionNames } from "./gov.ts";
-export { anyFromJson, jsonFromAny, withoutPoint, withPoint, type Json } from "./message-json.ts";
+export { anyFromJson } from "./message-from-json.ts";
+export { jsonFromAny, withoutPoint, withPoint, type Json } from "./message-json.ts";
 export type { Speaker } from "./sentence.ts";
 export { fieldsText } from "./unknown.ts";
 export { WordsError } from "./words-error.ts";
@@ -29,6 +31,16 @@ const table: ReadonlyMap<string, Sentence> = new Map(
 
 export function knownMessage(typeUrl: string): Message<object> | undefined {
   return table.get(typeUrl)?.type;
+}
+
+/** What messages carry in fields of type `Any`, besides other messages. */
+const nested: ReadonlyMap<string, Message<object>> = new Map<string, Message<object>>([
+  ["/cosmos.crypto.ed25519.PubKey", keyWire],
+  [`/${govWires.textProposalWire.name}`, govWires.textProposalWire],
+]);
+
+export function knownType(typeUrl: string): Message<object> | undefined {
+  return knownMessage(typeUrl) ?? nested.get(typeUrl);
 }
 
 /** What whoever signs the message does. */

@@ -38,6 +38,8 @@ const names = ["c0", "c1"] as const;
 
 export class WholeChain implements Rpc {
   readonly url = "http://whole";
+  /** Validators that `commit` shows as absent. */
+  readonly silent = new Set<string>();
   readonly #chain: Chain;
   readonly #txs = new Map<string, { readonly tx: Uint8Array; readonly result: TxResult }>();
 
@@ -103,6 +105,8 @@ export class WholeChain implements Rpc {
     switch (method) {
       case "status":
         return this.#status();
+      case "commit":
+        return this.#commit();
       case "abci_query":
         return this.#query(String(params["path"]), bytesFromHex(String(params["data"])));
       case "broadcast_tx_sync":
@@ -112,6 +116,16 @@ export class WholeChain implements Rpc {
       default:
         throw new Error(`nobody asks for ${method}`);
     }
+  }
+
+  #commit(): unknown {
+    const signatures = names.map((name) => {
+      const publicKey = createPublicKey({ type: "ed25519", bytes: aValidator(name).publicKey });
+      return this.silent.has(name)
+        ? { block_id_flag: 1, validator_address: "" }
+        : { block_id_flag: 2, validator_address: hexFromBytes(validatorAddress(publicKey)) };
+    });
+    return { signed_header: { commit: { signatures } } };
   }
 
   #status(): unknown {

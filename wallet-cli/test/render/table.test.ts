@@ -17,6 +17,6 @@ describe("tableFromRows", () => {
 
 describe("plain", () => {
   it("lets nobody paint or turn the terminal's text", () => {
-    assert.equal(plain("a\u001B[31mb\u009Bc\u202Ed\n"), "a?[31mb?c?d?");
+    assert.equal(plain("a\u001B[31mb\u009Bc\u202Ed\n"), "a?[31mb?c?d ");
   });
 });

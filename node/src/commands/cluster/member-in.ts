@@ -2,12 +2,12 @@ import type { etcd } from "@pyralog/chain/codec";
 import { memberIdOf } from "#cluster";
 import { CommandError } from "../command-error.ts";
 
-/** By its number as `list` prints it, by its name, or by its node. */
+/** By its id as `list` prints it or by its node id; by its name only if neither matches. */
 export function memberIn(members: readonly etcd.Member[], wanted: string): etcd.Member {
-  const matches = members.filter(
-    ({ id, name }) =>
-      id.toString(16) === wanted || name === wanted || id === BigInt(memberIdOf(wanted)),
+  const byId = members.filter(
+    ({ id }) => id.toString(16) === wanted || id === BigInt(memberIdOf(wanted)),
   );
+  const matches = byId.length > 0 ? byId : members.filter(({ name }) => name === wanted);
   const [found, ...others] = matches;
   if (found !== undefined && others.length === 0) return found;
   throw new CommandError({

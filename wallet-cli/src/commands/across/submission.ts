@@ -9,6 +9,7 @@ import type { membershipWires } from "@pyralog/governance/membership";
 import { fetchClusters, type Chain, type Coin } from "#client";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
+import { findOperator } from "../stake/find-operator.ts";
 
 interface PartAsked {
   /** Its name in the registry, or its operator. */
@@ -37,8 +38,10 @@ export interface Submission {
 /** @throws CommandError `USAGE` naming the cluster that cannot take part */
 export async function createSubmission(context: Context, asked: Asked): Promise<Submission> {
   const { chain, sender, parts, payments, heights } = asked;
-  const registered = await fetchClusters(context.rpc);
-  const clusters = parts.map(({ cluster }) => clusterCalled(cluster, registered));
+  const entries = await fetchClusters(context.rpc);
+  const clusters = parts.map(({ cluster: text }) =>
+    withAgent(findOperator(context, { noun: "cluster", text, entries, chain })),
+  );
   if (new Set(clusters).size < clusters.length) throw usage("name each cluster once");
   const message = {
     sender: context.spelled(sender, chain.prefix).address,
@@ -52,22 +55,11 @@ export async function createSubmission(context: Context, asked: Asked): Promise<
   return { message, clusters };
 }
 
-function clusterCalled(
-  text: string,
-  registered: readonly membershipWires.Cluster[],
-): membershipWires.Cluster {
-  const found = registered.filter(({ name, operator }) => name === text || operator === text);
-  const [only] = found;
-  if (only === undefined) {
-    const names = registered.map(({ name }) => name).slice(0, 16);
-    throw usage(`there is no cluster ${text}; there are: ${names.toSorted().join(", ")}`);
-  }
-  if (found.length > 1)
-    throw usage(`several clusters are called ${text}; name one by its operator`);
-  if (only.agent !== "") return only;
+function withAgent(cluster: membershipWires.Cluster): membershipWires.Cluster {
+  if (cluster.agent !== "") return cluster;
   throw usage(
-    `${text} takes no part in transactions across clusters: its operator has named no agent ` +
-      "(`pyralog cluster agent`)",
+    `${cluster.name} takes no part in transactions across clusters: its operator has named no ` +
+      "agent (`pyralog cluster agent`)",
   );
 }
 

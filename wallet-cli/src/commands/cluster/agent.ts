@@ -3,7 +3,7 @@ import { bytesFromBase64, ChainError } from "@pyralog/chain/base";
 import { membershipWires } from "@pyralog/governance/membership";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-validator.ts";
+import { operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
 
 const { setAgentWire } = membershipWires;

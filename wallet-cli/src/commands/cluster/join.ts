@@ -2,9 +2,8 @@
 import { membershipWires } from "@pyralog/governance/membership";
 import { fetchAdmission, fetchClusters } from "#client";
 import { plain, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-validator.ts";
+import { findOperator, operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
 
 const statuses: ReadonlyMap<number, string> = new Map(
@@ -45,11 +44,9 @@ export async function listClusters(context: Context): Promise<void> {
 }
 
 export async function showCluster(context: Context, text: string): Promise<void> {
-  await context.chain();
-  const clusters = await fetchClusters(context.rpc);
-  const cluster = clusters.find(({ name, operator }) => name === text || operator === text);
-  if (cluster === undefined)
-    throw usage(`there is no cluster ${text}; see \`pyralog cluster list\``);
+  const chain = await context.chain();
+  const entries = await fetchClusters(context.rpc);
+  const cluster = findOperator(context, { noun: "cluster", text, entries, chain });
   const json = clusterJson(cluster);
   context.output.answer({
     json,
@@ -73,12 +70,14 @@ export async function joinNetwork(
   const endpoints = asked.endpoints.split(",").filter((endpoint) => endpoint !== "");
   const operator = operatorAddress(actor.bytes, actor.chain);
   const value = joinWire.encode({ ...asked, operator, endpoints });
-  await act(context, { actor, messages: [{ typeUrl: `/${joinWire.name}`, value }] });
+  const messages = [{ typeUrl: `/${joinWire.name}`, value }];
+  await act(context, { actor, messages, changes: [{ kind: "join", operator }] });
 }
 
 export async function leaveNetwork(context: Context): Promise<void> {
   const actor = await actorOf(context);
   const { leaveWire } = membershipWires;
-  const value = leaveWire.encode({ operator: operatorAddress(actor.bytes, actor.chain) });
-  await act(context, { actor, messages: [{ typeUrl: `/${leaveWire.name}`, value }] });
+  const operator = operatorAddress(actor.bytes, actor.chain);
+  const messages = [{ typeUrl: `/${leaveWire.name}`, value: leaveWire.encode({ operator }) }];
+  await act(context, { actor, messages, changes: [{ kind: "leave", operator }] });
 }

@@ -58,9 +58,10 @@ async function assertContract({ rpc }: Context, bytes: Uint8Array): Promise<void
 }
 
 /** Whoever would sign, where that is known: a contract may answer each person differently. */
-function askerOf({ options, settings, keystore }: Context): Uint8Array {
+function askerOf(context: Context): Uint8Array {
+  const { options, settings, keystore } = context;
   const name = options.from ?? settings.from;
-  return name === undefined ? new Uint8Array(0) : keystore.show(name).address;
+  return name === undefined ? new Uint8Array(0) : keystore.show(context.keyName(name)).address;
 }
 
 function resultFrom(returned: Uint8Array, { abi, fragment }: Spoken): Result {

@@ -1,5 +1,5 @@
 /** `pyralog gov list | show | tally | params`: what is being decided, and how it stands. */
-import { jsonFromAny, knownMessage, wordsOf, type Json } from "#words";
+import { jsonFromAny, knownType, type Json } from "#words";
 import { govWires } from "@pyralog/governance/gov";
 import {
   fetchProposal,
@@ -9,9 +9,10 @@ import {
   fetchVotingRules,
   type Chain,
 } from "#client";
-import { displayFromAmount, plain, tableFromRows } from "#render";
+import { displayFromAmount, paragraphs, plain, tableFromRows } from "#render";
 import { bondStatus } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
+import { messageLines } from "./message-lines.ts";
 import { idFromText } from "./vote.ts";
 
 const statuses: ReadonlyMap<number, string> = new Map(
@@ -140,13 +141,14 @@ export async function showProposal(context: Context, text: string): Promise<void
     fetchVotingRules(context.rpc),
     standingOf(context, id),
   ]);
-  const carried: readonly Json[] = proposal.messages.map((any) => jsonFromAny(any, knownMessage));
+  const carried: readonly Json[] = proposal.messages.map((any) => jsonFromAny(any, knownType));
   const isExpedited = proposal.expedited;
   context.output.answer({
     json: {
       id: text,
       title: proposal.title,
       summary: proposal.summary,
+      metadata: proposal.metadata,
       status: statusOf(proposal),
       failedReason: proposal.failedReason,
       proposer: proposal.proposer,
@@ -159,7 +161,7 @@ export async function showProposal(context: Context, text: string): Promise<void
       `${text}  ${plain(proposal.title)}`,
       `${statusOf(proposal)}, ${isOpen(proposal) ? "ends" : "ended"} ${endOf(proposal)}`,
       ...(proposal.failedReason === "" ? [] : [`failed: ${plain(proposal.failedReason)}`]),
-      ...(proposal.summary === "" ? [] : [plain(proposal.summary)]),
+      ...paragraphs(proposal.summary),
       ...standingLines(standing, { rules, isExpedited }),
       ...doingLines(proposal, chain),
     ].join("\n"),
@@ -171,13 +173,11 @@ function isOpen({ status }: govWires.Proposal): boolean {
   return status === deposit || status === voting;
 }
 
-function doingLines(proposal: govWires.Proposal, { denominations }: Chain): readonly string[] {
+function doingLines(proposal: govWires.Proposal, chain: Chain): readonly string[] {
   if (proposal.messages.length === 0) return ["It is a text: nothing is carried out."];
-  const amount = (coin: { denom: string; amount: bigint }): string =>
-    displayFromAmount(coin, denominations);
   return [
     isOpen(proposal) ? "If it passes, the chain" : "It asked that the chain",
-    ...proposal.messages.map((message) => `  ${plain(wordsOf(message, { amount }))}`),
+    ...messageLines(proposal.messages, chain),
   ];
 }
 

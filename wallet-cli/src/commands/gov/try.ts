@@ -4,7 +4,7 @@ import { tryProposal, type Chain, type Tried } from "#client";
 import { displayFromAmount, plain } from "#render";
 import { fieldsText } from "#words";
 import type { Context } from "../context.ts";
-import { readProposal } from "./propose.ts";
+import { readProposal } from "./proposal-file.ts";
 
 const shownMax = 20;
 

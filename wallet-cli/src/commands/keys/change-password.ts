@@ -7,7 +7,8 @@ export async function changePassword(
   context: Context,
   options: { readonly name: string; readonly newPasswordFile: string | undefined },
 ): Promise<void> {
-  const { name, newPasswordFile } = options;
+  const { newPasswordFile } = options;
+  const name = context.keyName(options.name);
   const from = await context.passwords(name);
   const to =
     newPasswordFile === undefined

@@ -1,7 +1,8 @@
 import type { Context } from "../context.ts";
 
 /** Removes a key's file. Without its phrase the account is lost. */
-export async function deleteKey(context: Context, name: string): Promise<void> {
+export async function deleteKey(context: Context, text: string): Promise<void> {
+  const name = context.keyName(text);
   const { address } = context.keystore.show(name);
   const spelled = context.spelled(address, context.prefix);
   await context.prompter.confirm(

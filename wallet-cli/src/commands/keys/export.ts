@@ -6,7 +6,7 @@ export async function exportKey(
   context: Context,
   options: { readonly name: string; readonly phrase: boolean },
 ): Promise<void> {
-  const { name } = options;
+  const name = context.keyName(options.name);
   const { prompter, output, keystore } = context;
   keystore.show(name);
   await prompter.confirm(`Show the secret of ${name} on this screen?`);

@@ -2,7 +2,8 @@ import { hexFromBytes } from "@pyralog/chain/base";
 import type { Context } from "../context.ts";
 
 /** One key's public side. */
-export function showKey(context: Context, name: string): void {
+export function showKey(context: Context, text: string): void {
+  const name = context.keyName(text);
   const { address, publicKey, dev } = context.keystore.show(name);
   const spelled = context.spelled(address, context.prefix);
   const key = hexFromBytes(publicKey);

@@ -94,7 +94,7 @@ async function receiverFrom(
   { text, person }: { readonly text: string; readonly person: ShieldedPerson },
 ): Promise<ShieldedAddress> {
   if (isShieldedAddressLike(text)) return addressFromText(text, person.chain.prefix);
-  if (isAddressLike(text)) {
+  if (isAddressLike(text) && !context.keystore.has(text)) {
     throw usage(
       "this is a public address; ask the receiver for what `pyralog shield address` prints, or " +
         "pay it openly with `pyralog shield withdraw AMOUNT --to ADDRESS`",

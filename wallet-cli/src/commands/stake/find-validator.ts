@@ -1,14 +1,9 @@
 /** A validator by its name, its operator's address in either spelling, or a key of the user's. */
 import type { StakingValidatorMessage } from "@pyralog/chain/codec";
-import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { fetchValidators, type Chain } from "#client";
-import { isAddressLike, plain } from "#render";
-import { usage } from "../command-error.ts";
+import { plain } from "#render";
 import type { Context } from "../context.ts";
-
-export function operatorAddress(bytes: Uint8Array, { prefix }: Chain): string {
-  return bech32FromBytes({ prefix: `${prefix}valoper`, bytes });
-}
+import { findOperator } from "./find-operator.ts";
 
 const nameMax = 16;
 
@@ -30,18 +25,10 @@ export async function findValidator(
 ): Promise<StakingValidatorMessage> {
   const { text, chain } = asked;
   const validators = await fetchValidators(context.rpc);
-  const named = validators.filter(
-    ({ description, operatorAddress: address }) => description.moniker === text || address === text,
-  );
-  const [only] = named;
-  if (only !== undefined && named.length === 1) return only;
-  if (named.length > 1)
-    throw usage(`several validators call themselves ${text}; name one by its address`);
-  if (isAddressLike(text) || context.keystore.list().some(({ name }) => name === text)) {
-    const address = operatorAddress(context.party(text, chain.prefix).address, chain);
-    const own = validators.find((validator) => validator.operatorAddress === address);
-    if (own !== undefined) return own;
-  }
-  const names = validators.map(({ description }) => description.moniker).slice(0, 16);
-  throw usage(`there is no validator ${text}; there are: ${names.toSorted().join(", ")}`);
+  const entries = validators.map((validator) => ({
+    name: validator.description.moniker,
+    operator: validator.operatorAddress,
+    validator,
+  }));
+  return findOperator(context, { noun: "validator", text, entries, chain }).validator;
 }

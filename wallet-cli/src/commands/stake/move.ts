@@ -7,6 +7,7 @@ import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { act, actorOf, type Actor } from "../tx/act.ts";
 import { findValidator } from "./find-validator.ts";
+import type { StakeChange } from "./halt-warning.ts";
 
 interface Stake {
   readonly validator: string;
@@ -43,21 +44,23 @@ export async function delegate(context: Context, stake: Stake): Promise<void> {
   const { actor, coin, fields } = await partsOf(context, stake);
   const { delegateWire } = stakingWires;
   const message = { typeUrl: `/${delegateWire.name}`, value: delegateWire.encode(fields) };
-  await act(context, { actor, messages: [message], spent: [coin] });
+  const changes = [staked(fields.validatorAddress, coin.amount)];
+  await act(context, { actor, messages: [message], spent: [coin], changes });
 }
 
 export async function undelegate(context: Context, stake: Stake): Promise<void> {
-  const { actor, fields } = await partsOf(context, stake);
+  const { actor, coin, fields } = await partsOf(context, stake);
   const { undelegateWire } = stakingWires;
   const message = { typeUrl: `/${undelegateWire.name}`, value: undelegateWire.encode(fields) };
-  await act(context, { actor, messages: [message] });
+  const changes = [staked(fields.validatorAddress, -coin.amount)];
+  await act(context, { actor, messages: [message], changes });
 }
 
 export async function redelegate(
   context: Context,
   stake: Stake & { readonly to: string },
 ): Promise<void> {
-  const { actor, fields } = await partsOf(context, stake);
+  const { actor, coin, fields } = await partsOf(context, stake);
   const target = await findValidator(context, { text: stake.to, chain: actor.chain });
   const { redelegateWire } = stakingWires;
   const value = redelegateWire.encode({
@@ -66,7 +69,14 @@ export async function redelegate(
     validatorDstAddress: target.operatorAddress,
     amount: fields.amount,
   });
-  await act(context, { actor, messages: [{ typeUrl: `/${redelegateWire.name}`, value }] });
+  await act(context, {
+    actor,
+    messages: [{ typeUrl: `/${redelegateWire.name}`, value }],
+    changes: [
+      staked(fields.validatorAddress, -coin.amount),
+      staked(target.operatorAddress, coin.amount),
+    ],
+  });
 }
 
 /** The height is found where there is one alone that it could be. */
@@ -94,5 +104,13 @@ export async function cancelUnbonding(
   const { cancelUnbondingWire } = stakingWires;
   const { creationHeight } = only;
   const value = cancelUnbondingWire.encode({ ...fields, creationHeight });
-  await act(context, { actor, messages: [{ typeUrl: `/${cancelUnbondingWire.name}`, value }] });
+  await act(context, {
+    actor,
+    messages: [{ typeUrl: `/${cancelUnbondingWire.name}`, value }],
+    changes: [staked(fields.validatorAddress, coin.amount)],
+  });
+}
+
+function staked(operator: string, tokens: bigint): StakeChange {
+  return { kind: "stake", operator, tokens };
 }

@@ -6,7 +6,8 @@ import type { Any } from "@pyralog/chain/codec";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
-import { findValidator, operatorAddress, validatorNames } from "./find-validator.ts";
+import { operatorAddress } from "./find-operator.ts";
+import { findValidator, validatorNames } from "./find-validator.ts";
 
 export function tokenOf({ denominations }: Chain): string {
   return denominations[0]?.base ?? "apyr";

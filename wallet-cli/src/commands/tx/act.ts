@@ -4,6 +4,7 @@ import { bothFromAmount } from "#render";
 import { wordsOf } from "#words";
 import type { Any } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
+import { haltWarning, type StakeChange } from "../stake/halt-warning.ts";
 import { draftTx } from "./draft-tx.ts";
 import { previewOf } from "./preview.ts";
 import { submitTx } from "./submit-tx.ts";
@@ -31,6 +32,8 @@ export async function act(
     readonly messages: readonly Any[];
     /** What leaves the account besides the fee. */
     readonly spent?: readonly Coin[];
+    /** What it does to validators, which may need a warning. */
+    readonly changes?: readonly StakeChange[];
     /** In plain words, where the messages alone do not tell; a line each. */
     readonly doing?: readonly string[];
     /** What becomes public besides the fee and the memo; all of it unless said otherwise. */
@@ -45,6 +48,9 @@ export async function act(
   const drafted = await draftTx(context, { from, chain, messages, spent });
   const amount = (coin: Coin): string => bothFromAmount(coin, chain.denominations);
   const doing = deed.doing ?? messages.map((message) => wordsOf(message, { amount }));
-  const preview = previewOf(context, { chain, from, drafted, doing, shown });
+  const preview = [
+    ...previewOf(context, { chain, from, drafted, doing, shown }),
+    ...(await haltWarning(context, { actor, changes: deed.changes ?? [] })),
+  ];
   return submitTx(context, { from: name, chain, drafted, preview, isAnsweredLater });
 }

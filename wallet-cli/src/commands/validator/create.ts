@@ -1,15 +1,13 @@
 /** `pyralog validator create | edit | unjail`: an operator's own side. */
-import { readFileSync } from "node:fs";
-import { bytesFromBase64, ChainError } from "@pyralog/chain/base";
 import { keyWire } from "@pyralog/chain/codec";
 import { slashingWires } from "@pyralog/governance/slashing";
 import { stakingWires } from "@pyralog/governance/staking";
 import { amountFromText } from "#render";
 import { withoutPoint } from "#words";
-import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-validator.ts";
+import { operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
+import { publicKeyFrom } from "./public-key.ts";
 
 interface NewValidator {
   readonly amount: string;
@@ -27,10 +25,12 @@ export async function createValidator(context: Context, asked: NewValidator): Pr
   const actor = await actorOf(context);
   const { chain } = actor;
   const coin = amountFromText(asked.amount, chain.denominations);
+  const name = asked.name === "" ? actor.name : asked.name;
+  const operator = operatorAddress(actor.bytes, chain);
   const { createValidatorWire } = stakingWires;
   const value = createValidatorWire.encode({
     description: {
-      moniker: asked.name === "" ? actor.name : asked.name,
+      moniker: name,
       identity: "",
       website: asked.website,
       securityContact: "",
@@ -43,7 +43,7 @@ export async function createValidator(context: Context, asked: NewValidator): Pr
     },
     minSelfDelegation: "1",
     delegatorAddress: "",
-    validatorAddress: operatorAddress(actor.bytes, chain),
+    validatorAddress: operator,
     pubkey: {
       typeUrl: "/cosmos.crypto.ed25519.PubKey",
       value: keyWire.encode({ key: publicKeyFrom(asked.publicKey) }),
@@ -51,31 +51,8 @@ export async function createValidator(context: Context, asked: NewValidator): Pr
     value: { denom: coin.denom, amount: coin.amount.toString() },
   });
   const message = { typeUrl: `/${createValidatorWire.name}`, value };
-  await act(context, { actor, messages: [message], spent: [coin] });
-}
-
-/** `{"@type": …, "key": "…"}`, the base64 alone, or a file with either. */
-function publicKeyFrom(text: string): Uint8Array {
-  const told = text.includes("{") || text.endsWith("=") ? text : fileText(text);
-  const [, key = told.trim()] = /"(?:key|value)"\s*:\s*"([^"]+)"/.exec(told) ?? [];
-  try {
-    const bytes = bytesFromBase64(key);
-    if (bytes.length === 32) return bytes;
-  } catch (error) {
-    if (!(error instanceof ChainError)) throw error;
-  }
-  throw usage(
-    "--pubkey is no validator's key: give what `pyralogd show-validator --home DIR` prints, " +
-      "or a file that holds it",
-  );
-}
-
-function fileText(path: string): string {
-  try {
-    return readFileSync(path, "utf8");
-  } catch {
-    throw usage(`--pubkey ${path}: there is no such file`);
-  }
+  const changes = [{ kind: "create", operator, name, tokens: coin.amount }] as const;
+  await act(context, { actor, messages: [message], spent: [coin], changes });
 }
 
 const unchanged = "[do-not-modify]";
@@ -110,6 +87,8 @@ export async function editValidator(
 export async function unjail(context: Context): Promise<void> {
   const actor = await actorOf(context);
   const { unjailWire } = slashingWires;
-  const value = unjailWire.encode({ validatorAddr: operatorAddress(actor.bytes, actor.chain) });
-  await act(context, { actor, messages: [{ typeUrl: `/${unjailWire.name}`, value }] });
+  const operator = operatorAddress(actor.bytes, actor.chain);
+  const value = unjailWire.encode({ validatorAddr: operator });
+  const messages = [{ typeUrl: `/${unjailWire.name}`, value }];
+  await act(context, { actor, messages, changes: [{ kind: "unjail", operator }] });
 }

@@ -1,15 +1,18 @@
 /** `pyralog validator show`: one validator, whole. */
 import { fetchCommission } from "#client";
-import { displayFromAmount, plain } from "#render";
+import { displayFromAmount, paragraphs, plain } from "#render";
 import { withPoint } from "#words";
 import type { Context } from "../context.ts";
+import { operatorAddress } from "../stake/find-operator.ts";
 import { findValidator } from "../stake/find-validator.ts";
 import { tokenOf } from "../stake/rewards.ts";
 import { percentText, statusOf } from "../stake/show.ts";
 
 export async function showValidator(context: Context, text: string | undefined): Promise<void> {
   const chain = await context.chain();
-  const validator = await findValidator(context, { text: text ?? context.fromName(), chain });
+  const own = (): string =>
+    operatorAddress(context.keystore.show(context.fromName()).address, chain);
+  const validator = await findValidator(context, { text: text ?? own(), chain });
   const { description, commission, operatorAddress: operator, tokens } = validator;
   const earned = await fetchCommission(context.rpc, operator);
   const display = (amount: bigint): string =>
@@ -35,7 +38,13 @@ export async function showValidator(context: Context, text: string | undefined):
       `commission  ${percentText(rate)}, at most ${percentText(maxRate)}`,
       `earned      ${display(earned)}`,
       ...(description.website === "" ? [] : [`website     ${plain(description.website)}`]),
-      ...(description.details === "" ? [] : [`details     ${plain(description.details)}`]),
+      ...(description.details === "" ? [] : detailLines(description.details)),
     ].join("\n"),
   });
+}
+
+function detailLines(details: string): readonly string[] {
+  const [first = "", ...others] = paragraphs(details);
+  const margin = " ".repeat("details   ".length);
+  return [`details   ${first}`, ...others.map((line) => (margin + line).trimEnd())];
 }

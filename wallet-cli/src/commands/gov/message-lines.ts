@@ -1,0 +1,13 @@
+import type { Any } from "@pyralog/chain/codec";
+import type { Chain, Coin } from "#client";
+import { displayFromAmount, plain } from "#render";
+import { jsonFromAny, knownType, wordsOf } from "#words";
+
+/** Each message of a proposal as a sentence, then with all its fields: a sentence omits some. */
+export function messageLines(messages: readonly Any[], chain: Chain): readonly string[] {
+  const amount = (coin: Coin): string => displayFromAmount(coin, chain.denominations);
+  return messages.flatMap((message) => [
+    `  ${plain(wordsOf(message, { amount }))}`,
+    `    ${JSON.stringify(jsonFromAny(message, knownType))}`,
+  ]);
+}

@@ -1,0 +1,46 @@
+/**
+ * A block needs votes of more than two thirds of the power. If validators that do not sign get a
+ * third, the chain halts, and cannot jail them either. This file predicts that from a stake change.
+ */
+import type { PowerRules } from "#client";
+
+export interface Candidate {
+  readonly operator: string;
+  readonly name: string;
+  readonly tokens: bigint;
+  readonly isJailed: boolean;
+  readonly isAdmitted: boolean;
+  readonly isSigning: boolean;
+}
+
+export interface SilentPower {
+  readonly silent: bigint;
+  readonly total: bigint;
+  /** The members of the validator set that do not sign. */
+  readonly validators: readonly Candidate[];
+}
+
+/** Returns undefined unless the change raises the silent share, to a third or more. */
+export function haltingPower(
+  change: { readonly before: readonly Candidate[]; readonly after: readonly Candidate[] },
+  rules: PowerRules,
+): SilentPower | undefined {
+  const [before, after] = [silentPower(change.before, rules), silentPower(change.after, rules)];
+  const isRaised = after.silent * before.total > before.silent * after.total;
+  return isRaised && 3n * after.silent >= after.total ? after : undefined;
+}
+
+/** The validator set is chosen as the staking module does it. */
+function silentPower(candidates: readonly Candidate[], rules: PowerRules): SilentPower {
+  const powerOf = ({ tokens }: Candidate): bigint => tokens / rules.powerReduction;
+  const sum = (some: readonly Candidate[]): bigint =>
+    some.reduce((total, each) => total + powerOf(each), 0n);
+  const chosen = candidates
+    .filter((each) => !each.isJailed && each.isAdmitted && powerOf(each) > 0n)
+    // A tie for the last place is taken to go to the one that does not sign.
+    .toSorted((a, b) => Number(a.isSigning) - Number(b.isSigning))
+    .toSorted((a, b) => Number(powerOf(b) - powerOf(a)))
+    .slice(0, rules.validatorsMax);
+  const validators = chosen.filter(({ isSigning }) => !isSigning);
+  return { silent: sum(validators), total: sum(chosen), validators };
+}
