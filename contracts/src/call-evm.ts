@@ -3,7 +3,7 @@
  * change made here is undone when the call ends.
  */
 import type { EVM } from "@ethereumjs/evm";
-import { defined, hexFromBytes } from "@pyralog/chain/base";
+import { hexFromBytes } from "@pyralog/chain/base";
 import type { CallBlock } from "./call-block.ts";
 import type { AccountOverride } from "./call-wire.ts";
 import { addressFrom, invalid } from "./query-fields.ts";
@@ -32,7 +32,9 @@ export function adaptEvm(
   const runCall = evm.runCall.bind(evm);
   // A free call is charged in a block without a base fee, but contracts see the real one.
   evm.runCall = (options) => {
-    const charged = defined(options.block, "a transaction runs in a block").header;
+    // Nested calls name no block: they inherit it.
+    if (options.block === undefined) return runCall(options);
+    const charged = options.block.header;
     const { number, timestamp, difficulty, gasLimit, baseFeePerGas, mixHash } = block.header;
     const header = {
       number,
