@@ -16,7 +16,7 @@ import { limits } from "./limits.ts";
 import type { Context } from "./module.ts";
 import type { Overlay } from "./overlay.ts";
 import { refusals, TxError } from "./refusals.ts";
-import { countSigning, signatureFault } from "./signatures.ts";
+import { countSigning, memberSignatures, signatureFault } from "./signatures.ts";
 import { sizeOnceSigned } from "./signed-size.ts";
 import type { Signer } from "./signer.ts";
 import type { Transaction } from "./transaction.ts";
@@ -230,12 +230,18 @@ function resolveSigners(run: AnteRun, payer: Account): readonly Signing[] {
   });
 }
 
-function tellSigner({ context }: AnteRun, { account, signature }: Signing): void {
+function tellSigner({ context }: AnteRun, { account, signer, key, signature }: Signing): void {
   const text = context.block.addresses.text(account.address);
   // This stays when the messages fail: who signs finds what failed, and cost a fee, as well.
   context.events.emit("message", { sender: text });
   context.events.emit("tx", { acc_seq: `${text}/${account.sequence}` });
   context.events.emit("tx", { signature: base64FromBytes(signature) });
+  const { modeInfo } = signer;
+  if (key?.kind !== "multisig" || modeInfo === undefined) return;
+  // As in the SDK, each member finds the transaction by its own signature. No hash covers events.
+  for (const part of memberSignatures({ key, modeInfo, signature })) {
+    context.events.emit("tx", { signature: base64FromBytes(part) });
+  }
 }
 
 function resolveSigner(

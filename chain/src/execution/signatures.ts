@@ -65,7 +65,7 @@ function multisigFault(
 /** One member's share of a multi-signature. */
 type Part = Pick<SignatureClaim, "key" | "modeInfo" | "signature">;
 
-function partsOf(claim: SignatureClaim & { readonly key: MultisigKey }): Part[] | string {
+function partsOf(claim: Part & { readonly key: MultisigKey }): Part[] | string {
   const { key, modeInfo } = claim;
   const { multi } = modeInfo;
   if (multi?.bitarray === undefined) return "a multisig key needs a multi-signature";
@@ -84,6 +84,17 @@ function partsOf(claim: SignatureClaim & { readonly key: MultisigKey }): Part[] 
     modeInfo: multi.modeInfos[index] ?? noMode,
     signature: signatures[index] ?? emptyBytes,
   }));
+}
+
+/**
+ * The signatures inside a multi-signature, those of nested groups included. None for a single key
+ * or a malformed multi-signature. Nothing is verified here.
+ */
+export function memberSignatures(part: Part): readonly Uint8Array[] {
+  const { key } = part;
+  const parts = key.kind === "multisig" ? partsOf({ ...part, key }) : [];
+  if (typeof parts === "string") return [];
+  return parts.flatMap((member) => [member.signature, ...memberSignatures(member)]);
 }
 
 /** The members whose bits are set, or what is wrong with the bits. */

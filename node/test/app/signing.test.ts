@@ -256,6 +256,19 @@ describe("a group inside a multi-signature", () => {
     assert.equal(sent(account, members).code, 0);
   });
 
+  it("emits the whole signature, then the group's and each member's, for tx_search", () => {
+    const tx = multisigned(account, members);
+    const [whole = new Uint8Array(0)] = TxRaw.decode(tx).signatures;
+    const [first = whole, inner = whole] = MultiSignature.decode(whole).signatures;
+    const expected = [whole, first, inner, ...MultiSignature.decode(inner).signatures];
+    const [result] = chainWith(multisigAddress(account)).block(tx);
+    const emitted = result?.events
+      .flatMap(({ type, attributes }) => (type === "tx" ? attributes : []))
+      .flatMap(({ key, value }) => (key === "signature" ? [value] : []));
+    assert.equal(new Set(emitted).size, 5);
+    assert.deepEqual(emitted, expected.map(base64FromBytes));
+  });
+
   it("pays for each single signature, whatever group it stands in", () => {
     const flat = sent({ members, threshold: 3 }, members).gasUsed;
     const grouped = sent(account, members).gasUsed;
