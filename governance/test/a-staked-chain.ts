@@ -86,13 +86,15 @@ export interface BlockParts {
   readonly misbehavior?: readonly Misbehavior[];
   /** Since the block before. */
   readonly seconds?: bigint;
+  /** Which of the block's own work may fail. */
+  readonly failing?: RegExp;
 }
 
 export class StakedChain {
   readonly chain: Chain;
   /** Who signed the last block, who signs this one, and who will sign the next. */
   #sets: readonly [Powers, Powers, Powers];
-  #time = second;
+  #time: bigint;
   /** Of everybody who ever voted, by address in hexadecimal digits. */
   readonly #keys = new Map<string, PublicKey>();
   /** What an engine knows of each height from 1 on: a fault is proved with it. */
@@ -113,6 +115,7 @@ export class StakedChain {
         ...sections,
       },
     });
+    this.#time = options.document?.genesisTime ?? second;
     const first = this.#changed(new Map(), this.chain.validators);
     this.#sets = [new Map(), first, first];
   }
@@ -165,7 +168,8 @@ export class StakedChain {
     };
     const response = finish(this.chain.application.finalizeBlock(request));
     // What a vote wanted and could not have is no fault of a module.
-    const loud = response.loud?.filter(({ where }) => !where.startsWith("the messages of"));
+    const { failing = /^the messages of/ } = parts;
+    const loud = response.loud?.filter(({ where }) => !failing.test(where));
     assert.deepEqual(loud, []);
     this.chain.commit();
     this.past.push({ time: request.time, powers: next });

@@ -132,14 +132,7 @@ export class Books {
 
   /** What delegators have earned and not been paid, in whole coins. */
   unpaid(): bigint {
-    // Stake that was once slashed to a few units has no parts that could be paid for. The last
-    // validator of a set votes on when all stake has left it: that is the community's, later.
-    const sharesMax = 10n ** 9n * decimalOne;
-    const staked = [...this.validators].filter(
-      ([, { tokens, delegatorShares }]) =>
-        delegatorShares > 0n && delegatorShares <= tokens * sharesMax,
-    );
-    const operators = staked.map(([key]) => createAddress(bytesFromHex(key)));
+    const operators = Array.from(this.validators.keys(), (key) => createAddress(bytesFromHex(key)));
     const sums = operators.map(
       (operator) =>
         this.#decimals(addressKey(outstandingPrefix, operator)) -

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { defined, finish, hexFromBytes } from "@pyralog/chain/base";
 import type { StateReader } from "@pyralog/chain/merkle";
-import { genesisToText, parseGenesis } from "@pyralog/chain/types";
+import { genesisToText, parseGenesis, validateValidatorUpdates } from "@pyralog/chain/types";
 import { checkGenesis, exportGenesis, startGenesis } from "@pyralog/node/app";
 import { historyPrefix } from "../src/staking/state-keys.ts";
-import type { StakedChain } from "./a-staked-chain.ts";
+import { StakedChain } from "./a-staked-chain.ts";
 
 export function checkCarriedOver(staked: StakedChain): void {
   const state = staked.chain.state.latest();
@@ -21,6 +21,24 @@ export function checkCarriedOver(staked: StakedChain): void {
   const again = finish(exportGenesis({ state: next, time, validators }));
   assert.deepEqual(again, exported);
   assert.deepEqual(pairsOf(next), pairsOf(state));
+}
+
+/** Exports the chain, and makes the first block of a new one from the document's text. */
+export function restartedFromExport(staked: StakedChain): StakedChain {
+  const { time } = defined(staked.past.at(-1), "a block was made");
+  const { chain, validators } = staked;
+  const exported = finish(exportGenesis({ state: chain.state.latest(), time, validators }));
+  const read = parseGenesis(genesisToText(exported));
+  if (read.kind === "refused") throw read.error;
+  assert.deepEqual(checkGenesis(read.value), []);
+  const next = new StakedChain({}, { document: read.value });
+  assert.equal(
+    validateValidatorUpdates(next.chain.validators, read.value.consensusParams).kind,
+    "ok",
+  );
+  assert.deepEqual(next.powers, staked.powers);
+  next.block();
+  return next;
 }
 
 /** All of the state but the history of past heights, which are the old chain's. */

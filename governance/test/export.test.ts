@@ -158,6 +158,7 @@ describe("an exported chain", () => {
     ["missed blocks beyond the window", missed, "Eg==", /each of the window's 4 blocks at most/],
     ["a fault of another kind", ["evidence", "evidence", 0, "@type"], "/odd", /write \/cosmos\.ev/],
     ["a proposal of tomorrow", [...proposal, "id"], "3", /below starting_proposal_id/],
+    ["proposals from 0 on", ["gov", "starting_proposal_id"], "0", /write at least 1/],
     ["one proposal twice", [...proposal, "id"], "2", /write each proposal once/],
     ["an odd status", [...proposal, "status"], "ODD", /write PROPOSAL_STATUS_DEPOSIT_PERIOD, /],
     ["a vote without end", [...proposal, "voting_end_time"], null, /write when the vote ends/],

@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { hexFromBytes } from "@pyralog/chain/base";
 import type { Upgrade } from "@pyralog/chain/execution";
+import { upgradeWires } from "@pyralog/chain/modules";
 import { createHeight } from "@pyralog/chain/types";
 import { genesisAppState } from "@pyralog/node/app";
 import {
@@ -10,8 +11,11 @@ import {
   QuerySupplyOfResponse,
 } from "cosmjs-types/cosmos/bank/v1beta1/query";
 import { QueryDelegationRequest } from "cosmjs-types/cosmos/staking/v1beta1/query";
-import { alice, aPerson, denom, genesisParts } from "@pyralog/testnet/kit";
-import { operatorOf, StakedChain, unit } from "./a-staked-chain.ts";
+import { MsgSoftwareUpgrade } from "cosmjs-types/cosmos/upgrade/v1beta1/tx";
+import { alice, aPerson, authority, denom, genesisParts } from "@pyralog/testnet/kit";
+import { anyOf, operatorOf, StakedChain, unit } from "./a-staked-chain.ts";
+import { restartedFromExport } from "./carried-over.ts";
+import { aChainBeforeHardening, proposing, submitAndVote, withMajority } from "./proposals.ts";
 
 const begins = 5n;
 const governance = { name: "governance", height: createHeight(begins) };
@@ -39,6 +43,35 @@ function* traffic(staked: StakedChain): Generator<readonly Uint8Array[]> {
   yield [chain.tx({ messages, signers: [alice], sequences: [begins], gas: 2_000_000n })];
   for (let block = 0; block < 5; block++) yield [];
 }
+
+const versions = ({ chain }: StakedChain): Uint8Array =>
+  chain.value("/cosmos.upgrade.v1beta1.Query/ModuleVersions");
+
+describe("the upgrade hardening", () => {
+  it("brings, at the height of a vote, the versions that a new chain has from genesis", () => {
+    const [voting, fresh] = [withMajority(aChainBeforeHardening()), new StakedChain()];
+    fresh.block();
+    const plan = { name: "hardening", height: 8n, info: "" };
+    const value = upgradeWires.softwareUpgradeWire.encode({ authority, plan });
+    submitAndVote(voting, [{ typeUrl: MsgSoftwareUpgrade.typeUrl, value }]);
+    voting.blocks(5);
+    assert.notDeepEqual(versions(voting), versions(fresh));
+    const restarted = restartedFromExport(voting);
+    voting.block();
+    assert.deepEqual([versions(voting), versions(restarted)], [versions(fresh), versions(fresh)]);
+  });
+
+  it("accepts a plan with the unset time that CosmJS and Go encode, and refuses a set one", () => {
+    const staked = new StakedChain();
+    const logs = [0n, -62_135_596_800n, 1n].map((seconds) => {
+      const plan = { name: "later", height: 99n, time: { seconds } };
+      const proposal = proposing([anyOf(MsgSoftwareUpgrade, { authority, plan })]);
+      return staked.tries(alice, proposal).txResults[0]?.log;
+    });
+    assert.deepEqual(logs.slice(0, 2), ["", ""]);
+    assert.match(logs[2] ?? "", /time-based upgrades are not supported/);
+  });
+});
 
 describe("a chain that began before stake could move", () => {
   it("gets the same states, block by block, on a node that replays it", () => {

@@ -6,12 +6,14 @@ export const decimalOne = 10n ** 18n;
 
 const places = 18;
 const pattern = /^(?<whole>[0-9]{1,60})(?:\.(?<part>[0-9]{1,18}))?$/;
+/** Shares have no upper limit: each slash makes later delegations buy more of them. */
+const genesisPattern = /^(?<whole>[0-9]+)(?:\.(?<part>[0-9]{1,18}))?$/;
 const wirePattern = /^[0-9]{1,78}$/;
 
 /** `0.1` to 10^17; otherwise the default, where nothing is written. */
 export function decimalFromGenesis(node: GenesisNode, otherwise: bigint): bigint {
   if (node.isAbsent) return otherwise;
-  const { whole, part = "" } = pattern.exec(node.text())?.groups ?? {};
+  const { whole, part = "" } = genesisPattern.exec(node.text())?.groups ?? {};
   if (whole === undefined) node.refuse('write a decimal such as "0.100000000000000000"');
   return BigInt(whole) * decimalOne + BigInt(part.padEnd(places, "0"));
 }

@@ -8,6 +8,7 @@ export {
   consensusKeeper,
   createConsensusModule,
   isCarried,
+  startableParams,
 } from "./consensus/index.ts";
 export {
   acrossWires,

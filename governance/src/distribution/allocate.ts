@@ -15,9 +15,12 @@ import {
 } from "./records.ts";
 import { addressKey, commissionPrefix } from "./state-keys.ts";
 
-export function allocateFees(context: BlockContext, services: DistributionServices): void {
-  const { store, lastCommit } = context;
-  const { coins, staking, feeCollector } = services;
+export function allocateFees(
+  context: BlockContext,
+  services: DistributionServices & { readonly version: number },
+): void {
+  const { store, block, lastCommit } = context;
+  const { coins, staking, feeCollector, version } = services;
   const from = moduleAddress(feeCollector);
   const collected = coins.balances(store, from);
   if (collected.length === 0) return;
@@ -31,27 +34,35 @@ export function allocateFees(context: BlockContext, services: DistributionServic
     const found = staking.validatorOfKey(store, voter.address);
     if (found === undefined) continue;
     const reward = scale(shared, { times: voter.power, of: powerTotal });
-    allocate(store, { ...found, reward });
-    rest = subtract(rest, reward);
+    // A validator votes for two more blocks after its stake is gone, or longer if it is the last.
+    // Rewards are counted per whole token, so on what is left most would be lost to rounding.
+    const isShared = version < 2 || found.validator.tokens >= block.chain.powerReduction;
+    rest = subtract(rest, allocate(store, { ...found, reward, isShared }));
   }
   addToPool(store, rest);
 }
 
-/** The operator's commission first, the rest for all who have stake with it. */
-function allocate(
-  store: Store,
-  to: { readonly operator: Address; readonly validator: Validator; readonly reward: DecCoins },
-): void {
-  const { operator, validator, reward } = to;
-  if (reward.length === 0) return;
+interface Allocation {
+  readonly operator: Address;
+  readonly validator: Validator;
+  readonly reward: DecCoins;
+  /** Whether delegators get what the commission leaves; otherwise the community pool does. */
+  readonly isShared: boolean;
+}
+
+/** The operator's commission first, the rest for its delegators. Returns what was allocated. */
+function allocate(store: Store, { operator, validator, reward, isShared }: Allocation): DecCoins {
+  if (reward.length === 0) return reward;
   const rate = BigInt(validator.commission.commissionRates.rate);
   const commission = scale(reward, { times: rate, of: decimalOne });
   if (commission.length > 0) {
     const key = addressKey(commissionPrefix, operator);
     writeCoins(store, { key, coins: add(readCoins(store, key), commission) });
   }
+  const added = isShared ? reward : commission;
   const current = readCurrent(store, operator);
-  const rewards = add(current.rewards, subtract(reward, commission));
+  const rewards = add(current.rewards, subtract(added, commission));
   writeCurrent(store, { validator: operator, current: { ...current, rewards } });
-  changeOutstanding(store, { validator: operator, added: reward });
+  changeOutstanding(store, { validator: operator, added });
+  return added;
 }

@@ -14,7 +14,7 @@ export * as distributionWires from "./wire.ts";
 export { distributionHooks } from "./hooks.ts";
 export type { DistributionServices } from "./payout.ts";
 
-export function createDistributionModule(services: DistributionServices): Module {
+export function createDistributionModule(services: DistributionServices, version: number): Module {
   return {
     name: "distribution",
     messages: distributionMessages(services),
@@ -28,7 +28,7 @@ export function createDistributionModule(services: DistributionServices): Module
     exportGenesis,
     // oxlint-disable-next-line require-yield -- as many steps as there are validators
     *beginBlock(context) {
-      allocateFees(context, services);
+      allocateFees(context, { ...services, version });
     },
   };
 }

@@ -26,6 +26,7 @@ export function initGenesis(context: GenesisContext, genesis: GenesisNode): void
   const { denom, powerReduction } = block.chain;
   writeParams(store, paramsFromGenesis(genesis.at("params"), { denom, unit: powerReduction }));
   const nextId = genesis.at("starting_proposal_id").whole(1n);
+  if (nextId === 0n) genesis.at("starting_proposal_id").refuse("write at least 1");
   store.write(nextIdKey, { codec: nextIdWire, value: { id: nextId } });
   for (const node of genesis.at("proposals").items()) addProposal(context, { node, nextId });
   for (const node of genesis.at("deposits").items()) addDeposit(context, node);

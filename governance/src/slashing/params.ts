@@ -29,7 +29,7 @@ const jailSecondsMax = 315_360_000n;
 
 const codec: StateCodec<Params> = {
   encode: (params) => paramsWire.encode(paramsToMessage(params)),
-  decode: (bytes) => paramsFromMessage(paramsWire.decode(bytes)),
+  decode: (bytes) => storedParams(paramsWire.decode(bytes)),
 };
 
 export function readParams(store: Store): Params {
@@ -64,10 +64,15 @@ export function paramsFromMessage(message: ParamsMessage): Params {
   if (seconds < 1n || seconds > jailSecondsMax || nanos !== 0) {
     throw refusal(`downtime jail duration must be 1 to ${jailSecondsMax} whole seconds`);
   }
+  return storedParams(message);
+}
+
+/** Without the ranges of a vote: genesis may have set a longer jail duration. */
+function storedParams(message: ParamsMessage): Params {
   return {
-    window,
+    window: message.signedBlocksWindow,
     minSigned: fraction(message.minSignedPerWindow, "min signed per window"),
-    jailSeconds: seconds,
+    jailSeconds: message.downtimeJailDuration.seconds,
     doubleSign: fraction(message.slashFractionDoubleSign, "double sign slash fraction"),
     downtime: fraction(message.slashFractionDowntime, "downtime slash fraction"),
   };

@@ -9,6 +9,7 @@ import {
   type Context,
   type MessageType,
 } from "@pyralog/chain/execution";
+import type { Time } from "@pyralog/chain/types";
 import { addStake } from "./delegations.ts";
 import type { Entry } from "./entries.ts";
 import type { StakingServices } from "./hooks.ts";
@@ -16,7 +17,7 @@ import { pairFrom, stakeFrom, type Stake, type Staking } from "./messages.ts";
 import { moveStake, notBondedPool, poolOf } from "./pools.ts";
 import { stakingRefusals } from "./refusals.ts";
 import { requireBondDenom, requireValidator } from "./requirements.ts";
-import { readUnbonding, writeUnbonding } from "./unbondings.ts";
+import { dequeueUnbonding, readUnbonding, writeUnbonding } from "./unbondings.ts";
 import { cancelUnbondingWire } from "./wire.ts";
 
 interface Cancelling extends Staking {
@@ -24,7 +25,7 @@ interface Cancelling extends Staking {
   readonly creationHeight: bigint;
 }
 
-export function cancelUnbonding(services: StakingServices): MessageType {
+export function cancelUnbonding(services: StakingServices, version: number): MessageType {
   return defineMessage({
     module: "staking",
     wire: cancelUnbondingWire,
@@ -54,7 +55,10 @@ export function cancelUnbonding(services: StakingServices): MessageType {
           "validator for this address is currently jailed",
         );
       }
-      takeBack(context, message);
+      const emptied = takeBack(context, message);
+      if (version >= 3 && emptied !== undefined) {
+        dequeueUnbonding(context.store, { delegator, validator: operator, time: emptied });
+      }
       const run = { context, services };
       moveStake(run, { from: notBondedPool, to: poolOf(validator), amount: stake.amount });
       addStake(run, { delegator, validator: operator, amount: stake.amount });
@@ -69,7 +73,8 @@ export function cancelUnbonding(services: StakingServices): MessageType {
   });
 }
 
-function takeBack({ store, block }: Context, message: Cancelling): void {
+/** Returns the entry's completion time if no unbonding of the pair is due at that time any more. */
+function takeBack({ store, block }: Context, message: Cancelling): Time | undefined {
   const entries = readUnbonding(store, message);
   const entry = entries.find(
     (one) => one.creationHeight === message.creationHeight && one.completionTime > block.time,
@@ -91,4 +96,6 @@ function takeBack({ store, block }: Context, message: Cancelling): void {
   };
   const after = entries.flatMap((one) => (one === entry ? (left.rest > 0n ? [left] : []) : [one]));
   writeUnbonding(store, { ...message, entries: after });
+  const time = entry.completionTime;
+  return after.some(({ completionTime }) => completionTime === time) ? undefined : time;
 }

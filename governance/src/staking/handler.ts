@@ -32,14 +32,17 @@ import {
   undelegateWire,
 } from "./wire.ts";
 
-export function stakingMessages(services: StakingServices): readonly MessageType[] {
+export function stakingMessages(
+  services: StakingServices,
+  version: number,
+): readonly MessageType[] {
   return [
     createValidator(services),
     editValidator,
     delegate(services),
     undelegate(services),
     redelegate(services),
-    cancelUnbonding(services),
+    cancelUnbonding(services, version),
     updateParams,
   ];
 }

@@ -38,15 +38,16 @@ export function createFirstStakingModule(coins: CoinKeeper): Module {
   };
 }
 
-export function createStakingModule(services: StakingServices): Module {
+/** Version 3 takes a cancelled unbonding out of the queue. */
+export function createStakingModule(services: StakingServices, version: number): Module {
   const { coins } = services;
   return {
     name: "staking",
-    messages: stakingMessages(services),
+    messages: stakingMessages(services, version),
     queries: [...stakingQueries(coins), ...laterQueries],
     accounts: poolAccounts,
     invariants: stakingInvariants(coins),
-    initGenesis: (context, genesis) => initGenesis(context, { genesis, coins, version: 2 }),
+    initGenesis: (context, genesis) => initGenesis(context, { genesis, coins, version }),
     exportGenesis,
     migrate,
     // oxlint-disable-next-line require-yield -- one write

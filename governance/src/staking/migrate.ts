@@ -27,14 +27,19 @@ export function startPowers(context: GenesisContext): void {
     const validator = validatorCodec.decode(value);
     const power = powerOf(context, validator);
     if (power > 0n && !validator.jailed) store.set(byPowerKey({ power, operator }), operator);
-    if (validator.status === bondStatus.bonded) writeLastPower(store, { operator, power });
+    if (validator.status === bondStatus.bonded) {
+      // The last validators stay bonded when slashed to no power. Only an export has such ones,
+      // and its `last_validator_powers` then replace this value.
+      writeLastPower(store, { operator, power: power > 0n ? power : 1n });
+    }
     if (validator.status !== bondStatus.unbonding) continue;
     const time = timeFromWire(validator.unbondingTime);
     store.set(queueKey(validatorQueuePrefix, { time, addresses: [operator] }), present);
   }
 }
 
-export function migrate(context: GenesisContext): void {
+export function migrate(context: GenesisContext, from: number): void {
+  if (from > 1) return;
   const params = readParams(context.store);
   const historicalEntries = Math.min(params.historicalEntries, historyKept);
   writeParams(context.store, { ...params, historicalEntries });

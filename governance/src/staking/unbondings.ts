@@ -63,10 +63,18 @@ export function beginUnbonding(
   return time;
 }
 
-export function queueUnbonding(store: Store, due: Delegating & { readonly time: Time }): void {
-  const { delegator, validator, time } = due;
-  const key = queueKey(unbondingQueuePrefix, { time, addresses: [delegator, validator] });
-  store.set(key, present);
+type Due = Delegating & { readonly time: Time };
+
+export function queueUnbonding(store: Store, due: Due): void {
+  store.set(dueKey(due), present);
+}
+
+export function dequeueUnbonding(store: Store, due: Due): void {
+  store.delete(dueKey(due));
+}
+
+function dueKey({ delegator, validator, time }: Due): Uint8Array {
+  return queueKey(unbondingQueuePrefix, { time, addresses: [delegator, validator] });
 }
 
 /**

@@ -41,21 +41,21 @@ interface Line {
 /** The modules of this network, in the order in which genesis runs and blocks do their own work. */
 const lines: readonly Line[] = [
   { name: "pyralog", version: 1, create: createNetworkModule },
-  { name: "upgrade", version: 1, create: createUpgradeModule },
-  { name: "consensus", version: 1, create: createConsensusModule },
+  { name: "upgrade", version: 2, create: (_, version) => createUpgradeModule(version) },
+  { name: "consensus", version: 2, create: (_, version) => createConsensusModule(version) },
   { name: "auth", version: 1, create: ({ others }) => createAuthModule(others) },
   { name: "bank", version: 1, create: ({ bank }) => createBankModule(bank) },
   {
     name: "staking",
-    version: 2,
+    version: 3,
     create: ({ staking }, version) =>
-      version === 1 ? createFirstStakingModule(coins) : createStakingModule(staking),
+      version === 1 ? createFirstStakingModule(coins) : createStakingModule(staking, version),
   },
   { name: "mint", version: 1, create: ({ mint }) => createMintModule(mint) },
   {
     name: "distribution",
-    version: 1,
-    create: ({ distribution }) => createDistributionModule(distribution),
+    version: 2,
+    create: ({ distribution }, version) => createDistributionModule(distribution, version),
   },
   { name: "slashing", version: 1, create: ({ stake }) => createSlashingModule(stake) },
   { name: "evidence", version: 1, create: ({ evidence }) => createEvidenceModule(evidence) },
@@ -98,7 +98,16 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   ],
   ["contracts", new Map([["evm", 1]])],
   ["shielded", new Map([["shielded", 1]])],
-  ["hardening", new Map([["gov", 2]])],
+  [
+    "hardening",
+    new Map([
+      ["upgrade", 2],
+      ["consensus", 2],
+      ["staking", 3],
+      ["distribution", 2],
+      ["gov", 2],
+    ]),
+  ],
 ]);
 
 const first = ["pyralog", "consensus", "auth", "bank", "staking"];

@@ -1,5 +1,6 @@
 import { emptyBytes, type Work } from "@pyralog/chain/base";
 import { runExport, type StateLeft } from "@pyralog/chain/execution";
+import { startableParams } from "@pyralog/chain/modules";
 import { createHeight, type GenesisDocument } from "@pyralog/chain/types";
 import { createNetwork } from "./compose.ts";
 
@@ -18,7 +19,10 @@ export function* exportGenesis(
     genesisTime: left.time,
     chainId: chain.chainId,
     initialHeight: createHeight(left.state.version + 1n),
-    consensusParams,
+    consensusParams: startableParams(
+      consensusParams,
+      left.validators.map(({ publicKey }) => publicKey.type),
+    ),
     validators: left.validators,
     appHash: emptyBytes,
     // It stands one step to the right in the document.

@@ -20,7 +20,7 @@ const govern = message("rule.MsgGovern", { sender: string(1), message: optional(
 
 const types: readonly MessageType[] = [
   ...createAuthModule({ moduleNames: () => [] }).messages,
-  ...createConsensusModule().messages,
+  ...createConsensusModule(2).messages,
   ...createBankModule({
     accounts: accountKeeper,
     coins: createCoinKeeper(accountKeeper),

@@ -14,29 +14,46 @@ import {
   blockBytesCarried,
   blockBytesLeast,
   blockGasLeast,
+  evidenceAgeMax,
   isCarried,
   isRoomy,
   readParams,
+  stakingKeyType,
   writeParams,
 } from "./params.ts";
 
-export const updateParams: MessageType = defineMessage({
-  module: "consensus",
-  wire: consensusMsgUpdateParamsWire,
-  response: emptyResponseWire("cosmos.consensus.v1.MsgUpdateParamsResponse"),
-  aminoName: updateParamsAmino,
-  amino: updateParamsToAmino,
-  parse: (message, addresses) => ({
-    authority: addresses.require(message.authority, "authority"),
-    params: paramsOf(message),
-  }),
-  signers: ({ authority }) => [authority],
-  execute(context, { authority, params }) {
-    requireAuthority(context, authority);
-    changeParams(context, params);
-    return {};
-  },
-});
+export function updateParams(version: number): MessageType {
+  return defineMessage({
+    module: "consensus",
+    wire: consensusMsgUpdateParamsWire,
+    response: emptyResponseWire("cosmos.consensus.v1.MsgUpdateParamsResponse"),
+    aminoName: updateParamsAmino,
+    amino: updateParamsToAmino,
+    parse: (message, addresses) => ({
+      authority: addresses.require(message.authority, "authority"),
+      params: paramsOf(message),
+    }),
+    signers: ({ authority }) => [authority],
+    execute(context, { authority, params }) {
+      requireAuthority(context, authority);
+      if (version >= 2) requireStartable(params);
+      changeParams(context, params);
+      return {};
+    },
+  });
+}
+
+/** The engine would halt at the next change of a validator's power, and no export would start. */
+function requireStartable({ validator, evidence }: ConsensusParams): void {
+  if (!validator.pubKeyTypes.includes(stakingKeyType)) {
+    const detail = `validator.pub_key_types must include ${stakingKeyType}, which validators use`;
+    throw new TxError(refusals.INVALID_REQUEST, detail);
+  }
+  if (evidence.maxAgeDuration > evidenceAgeMax) {
+    const detail = `evidence.max_age_duration must be at most ${evidenceAgeMax} nanoseconds`;
+    throw new TxError(refusals.INVALID_REQUEST, detail);
+  }
+}
 
 function changeParams({ store, block }: Context, asked: ConsensusParams): void {
   const before = readParams(store);

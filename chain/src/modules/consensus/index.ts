@@ -5,14 +5,15 @@
 import { exportNothing, type Module } from "#execution";
 import { initGenesis } from "./genesis.ts";
 import { updateParams } from "./handler.ts";
+import { readParams, startableParams, writeParams } from "./params.ts";
 import { consensusQueries } from "./queries.ts";
 
-export { blockBytesCarried, consensusKeeper, isCarried } from "./params.ts";
+export { blockBytesCarried, consensusKeeper, isCarried, startableParams } from "./params.ts";
 
-export function createConsensusModule(): Module {
+export function createConsensusModule(version: number): Module {
   return {
     name: "consensus",
-    messages: [updateParams],
+    messages: [updateParams(version)],
     queries: consensusQueries,
     accounts: [],
     invariants: [],
@@ -21,5 +22,6 @@ export function createConsensusModule(): Module {
       return [];
     },
     exportGenesis: exportNothing,
+    migrate: ({ store }) => writeParams(store, startableParams(readParams(store))),
   };
 }

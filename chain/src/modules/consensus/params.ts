@@ -33,6 +33,26 @@ export function isCarried({ block }: ConsensusParams): boolean {
   return block.maxBytes > 0n && block.maxBytes <= blockBytesCarried;
 }
 
+/** The key type of every validator that has stake. */
+export const stakingKeyType = "ed25519";
+/** A genesis document holds the duration as an int64 of nanoseconds. */
+export const evidenceAgeMax = 2n ** 63n - 1n;
+
+/**
+ * Corrects what a vote could set before version 2, and no chain can start from: key types that
+ * exclude its validators, and an evidence age beyond int64.
+ */
+export function startableParams(
+  params: ConsensusParams,
+  keyTypesUsed: readonly string[] = [],
+): ConsensusParams {
+  const { evidence, validator } = params;
+  const pubKeyTypes = [...new Set([...validator.pubKeyTypes, stakingKeyType, ...keyTypesUsed])];
+  const age = evidence.maxAgeDuration;
+  const maxAgeDuration = age < evidenceAgeMax ? age : evidenceAgeMax;
+  return { ...params, evidence: { ...evidence, maxAgeDuration }, validator: { pubKeyTypes } };
+}
+
 /** A proposal and the votes for it fit, so that whatever is voted can be voted back. */
 export const blockBytesLeast = 65_536n;
 export const blockGasLeast = 300_000n;

@@ -1,6 +1,6 @@
 /** Planning an upgrade and calling it off: both are for votes to decide. */
 import { bytesFromText } from "#base";
-import { emptyResponseWire } from "#codec";
+import { emptyResponseWire, type MessageValue } from "#codec";
 import {
   aminoNumber,
   aminoText,
@@ -8,22 +8,39 @@ import {
   refusals,
   requireAuthority,
   TxError,
+  type Addresses,
   type Context,
   type MessageType,
 } from "#execution";
+import type { Address } from "#types";
 import { readDone } from "./plan.ts";
 import { planKey } from "./state-keys.ts";
-import { cancelUpgradeWire, planWire, softwareUpgradeWire, type PlanMessage } from "./wire.ts";
+import {
+  cancelUpgradeWire,
+  planWire,
+  softwareUpgradeWire,
+  timedSoftwareUpgradeWire,
+  type PlanMessage,
+} from "./wire.ts";
 
 const nameBytesMax = 140;
 const infoBytesMax = 10_000;
 
-const softwareUpgrade = defineMessage({
+/** Go's zero time, and the one of generated JavaScript code. */
+const unsetSeconds = new Set([-62_135_596_800n, 0n]);
+
+type SoftwareUpgrade = MessageValue<typeof softwareUpgradeWire>;
+
+interface Planning {
+  readonly authority: Address;
+  readonly plan: PlanMessage;
+}
+
+const softwareUpgrade = {
   module: "upgrade",
-  wire: softwareUpgradeWire,
   response: emptyResponseWire("cosmos.upgrade.v1beta1.MsgSoftwareUpgradeResponse"),
   aminoName: "cosmos-sdk/MsgSoftwareUpgrade",
-  amino: ({ authority, plan }) => ({
+  amino: ({ authority, plan }: SoftwareUpgrade) => ({
     authority: aminoText(authority),
     plan: {
       name: aminoText(plan.name),
@@ -31,20 +48,37 @@ const softwareUpgrade = defineMessage({
       info: aminoText(plan.info),
     },
   }),
-  parse({ authority, plan }, addresses) {
-    const { name, info } = plan;
+  parse({ authority, plan }: SoftwareUpgrade, addresses: Addresses): Planning {
+    const { name, height, info } = plan;
     if (name === "") throw new TxError(refusals.INVALID_REQUEST, "name cannot be empty");
     if (bytesFromText(name).length > nameBytesMax || bytesFromText(info).length > infoBytesMax) {
       const detail = `a plan's name has at most ${nameBytesMax} bytes, its info ${infoBytesMax}`;
       throw new TxError(refusals.INVALID_REQUEST, detail);
     }
-    return { authority: addresses.require(authority, "authority"), plan };
+    return { authority: addresses.require(authority, "authority"), plan: { name, height, info } };
   },
-  signers: ({ authority }) => [authority],
-  execute(context, { authority, plan }) {
+  signers: ({ authority }: Planning) => [authority],
+  execute(context: Context, { authority, plan }: Planning) {
     requireAuthority(context, authority);
     schedule(context, plan);
     return {};
+  },
+};
+
+const firstSoftwareUpgrade = defineMessage({ ...softwareUpgrade, wire: softwareUpgradeWire });
+
+const timedSoftwareUpgrade = defineMessage({
+  ...softwareUpgrade,
+  wire: timedSoftwareUpgradeWire,
+  parse(wire: MessageValue<typeof timedSoftwareUpgradeWire>, addresses) {
+    const { time } = wire.plan;
+    if (time !== undefined && (time.nanos !== 0 || !unsetSeconds.has(time.seconds))) {
+      throw new TxError(
+        refusals.INVALID_REQUEST,
+        "time-based upgrades are not supported; set a height",
+      );
+    }
+    return softwareUpgrade.parse(wire, addresses);
   },
 });
 
@@ -75,4 +109,7 @@ const cancelUpgrade = defineMessage({
   },
 });
 
-export const upgradeMessages: readonly MessageType[] = [softwareUpgrade, cancelUpgrade];
+/** Version 1 refused a plan with a `time` field, even an unset one. */
+export function upgradeMessages(version: number): readonly MessageType[] {
+  return [version === 1 ? firstSoftwareUpgrade : timedSoftwareUpgrade, cancelUpgrade];
+}

@@ -10,10 +10,10 @@ import { upgradeQueries } from "./queries.ts";
 export { upgradeKeeper } from "./plan.ts";
 export * as upgradeWires from "./wire.ts";
 
-export function createUpgradeModule(): Module {
+export function createUpgradeModule(version: number): Module {
   return {
     name: "upgrade",
-    messages: upgradeMessages,
+    messages: upgradeMessages(version),
     queries: upgradeQueries,
     accounts: [],
     invariants: [],

@@ -6,6 +6,7 @@ import {
   optional,
   repeated,
   string,
+  timestampWire,
   uint64,
   type MessageValue,
 } from "#codec";
@@ -22,6 +23,20 @@ export type PlanMessage = MessageValue<typeof planWire>;
 export const softwareUpgradeWire = message(name("MsgSoftwareUpgrade"), {
   authority: string(1),
   plan: embedded(2, planWire),
+});
+
+/** As the SDK and CosmJS encode it: with the deprecated `time`, even where it is not set. */
+export const timedSoftwareUpgradeWire = message(name("MsgSoftwareUpgrade"), {
+  authority: string(1),
+  plan: embedded(
+    2,
+    message(name("Plan"), {
+      name: string(1),
+      time: optional(2, timestampWire),
+      height: int64(3),
+      info: string(4),
+    }),
+  ),
 });
 
 export const cancelUpgradeWire = message(name("MsgCancelUpgrade"), { authority: string(1) });
