@@ -9,7 +9,7 @@ const announceBytes = 128 * 1024;
 const wrapBytes = 8 * 1024;
 const mebibyte = 1024 * 1024;
 /** What a node may hold for others besides its own chain, pool and caches. */
-const strangersBytesMax = 2304 * mebibyte;
+const strangersBytesMax = 2560 * mebibyte;
 
 export function relations(limits: Limits): readonly Relation[] {
   return [

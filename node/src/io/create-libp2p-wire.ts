@@ -3,7 +3,6 @@
  * other at once, both keep the one that the smaller id dialled. Protocol names hold the chain id,
  * so a node of another chain is refused before a message is read.
  */
-import { generateKeyPairFromSeed } from "@libp2p/crypto/keys";
 import { peerIdFromPrivateKey, peerIdFromString } from "@libp2p/peer-id";
 import { tcp } from "@libp2p/tcp";
 import { createLibp2p, type Libp2p } from "libp2p";
@@ -24,7 +23,9 @@ import { addressOf, Gatekeeper } from "./gatekeeper.ts";
 import { Introductions } from "./introductions.ts";
 import { LateMessages, type LinkControl } from "./link-control.ts";
 import { channels, givesWay, Link, type Connection, type LinkEvents, type Stream } from "./link.ts";
+import { nodeKeyFromSeed } from "./node-key.ts";
 import { listenAddressFrom, peerAddressFrom, type PeerAddress } from "./peer-address.ts";
+import { reasonOf } from "./reason-of.ts";
 import { assertWireLimits, wireLimitsDefault, type WireLimits } from "./wire-limits.ts";
 
 export interface Libp2pWireOptions {
@@ -49,9 +50,8 @@ export interface Libp2pWireOptions {
 const simultaneousMs = 3_000;
 
 /** The peer id that belongs to a node key. */
-export async function peerIdFromSecretKey(secretKey: Uint8Array): Promise<PeerId> {
-  const key = await generateKeyPairFromSeed("Ed25519", secretKey);
-  return peerIdFromPrivateKey(key).toString();
+export function peerIdFromSecretKey(secretKey: Uint8Array): Promise<PeerId> {
+  return Promise.resolve(peerIdFromPrivateKey(nodeKeyFromSeed(secretKey)).toString());
 }
 
 /** Nothing listens or dials before `start`. @throws AddressError on a malformed address. */
@@ -71,7 +71,7 @@ export async function createLibp2pWire(options: Libp2pWireOptions): Promise<Obse
   return new Libp2pWire({ options, limits, libp2p, gatekeeper, targets, links });
 }
 
-async function createNode(parts: {
+function createNode(parts: {
   readonly options: Libp2pWireOptions;
   readonly limits: WireLimits;
   readonly gatekeeper: Gatekeeper;
@@ -79,11 +79,13 @@ async function createNode(parts: {
 }): Promise<Libp2p> {
   const { options, limits } = parts;
   const connectionsMax = limits.inboundMax + 2 * parts.persistentCount + limits.handshakesMax;
+  // libp2p would take `[::]` for IPv6 alone. It passes this on to Node, though its types omit it.
+  const listenOpts = { keepAlive: true, ipv6Only: false };
   return createLibp2p({
     start: false,
-    privateKey: await generateKeyPairFromSeed("Ed25519", options.secretKey),
+    privateKey: nodeKeyFromSeed(options.secretKey),
     addresses: { listen: [listenAddressFrom(options.listen)] },
-    transports: [tcp({ maxConnections: connectionsMax })],
+    transports: [tcp({ maxConnections: connectionsMax, listenOpts })],
     connectionEncrypters: [createEncrypter()],
     streamMuxers: [
       createMuxer({
@@ -100,6 +102,9 @@ async function createNode(parts: {
       maxIncomingPendingConnections: limits.handshakesMax,
       inboundConnectionThreshold: limits.inboundPerSecondMax,
       inboundUpgradeTimeout: limits.handshakeMs,
+      addressDialTimeout: limits.dialMs,
+      // The dialer has put them in order.
+      addressSorter: () => 0,
       reconnectRetries: 0,
     },
   });
@@ -202,7 +207,7 @@ class Libp2pWire implements ObservedWire, LinkEvents {
       .filter((link) => link.ready)
       .map((link) => ({
         peer: link.peer,
-        address: this.#gatekeeper.addressOf(link.connection),
+        address: addressOf(link.connection.remoteAddr.toString()).text,
         direction: link.connection.direction,
         connectedMs: Math.round(nowMs - link.openedMs),
         introduction: this.#introduced.get(link),
@@ -265,7 +270,7 @@ class Libp2pWire implements ObservedWire, LinkEvents {
       reason,
     });
     if (link.wasReady) this.#handler?.disconnected(peer);
-    this.#dialer.lost(peer);
+    this.#dialer.lost(peer, link.wasReady ? undefined : reason);
     void this.#forget(peer);
   }
 
@@ -345,10 +350,4 @@ function countInbound(links: ReadonlyMap<PeerId, Link>): number {
   let count = 0;
   for (const link of links.values()) if (link.connection.direction === "inbound") count++;
   return count;
-}
-
-function reasonOf(error: unknown): string {
-  if (error instanceof AggregateError) return error.errors.map(reasonOf).join("; ");
-  if (!(error instanceof Error)) return String(error);
-  return error.cause === undefined ? error.message : `${error.message}: ${reasonOf(error.cause)}`;
 }

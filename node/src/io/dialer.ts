@@ -1,45 +1,57 @@
-/** Keeps trying to reach the persistent peers, later and later, each a little differently. */
+/**
+ * Keeps trying to reach the persistent peers, later and later, each a little differently. A peer
+ * that stays unreachable is warned of once, and again only for a new reason.
+ */
+import type { Multiaddr } from "@multiformats/multiaddr";
 import type { Libp2p } from "libp2p";
 import type { Log, PeerId } from "#ports";
 import type { PeerAddress } from "./peer-address.ts";
+import { reasonOf } from "./reason-of.ts";
+import { resolveAddress } from "./resolve-address.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 interface Attempt {
-  readonly target: PeerAddress;
+  readonly peer: PeerId;
+  /** As configured. */
+  readonly addresses: readonly Multiaddr[];
+  /** The address that worked last, which is tried first. */
+  preferred: Multiaddr | undefined;
   delayMs: number;
   timer: NodeJS.Timeout | undefined;
   dialling: boolean;
+  outage: { readonly sinceMs: number; readonly reasonsWarned: Set<string> } | undefined;
 }
 
+interface DialerOptions {
+  readonly libp2p: Libp2p;
+  readonly limits: WireLimits;
+  readonly log: Log;
+  readonly targets: readonly PeerAddress[];
+  readonly isLinked: (peer: PeerId) => boolean;
+  readonly isBanned: (peer: PeerId) => boolean;
+}
+
+/** In one outage, whose reasons may differ without end. */
+const warningsMax = 3;
+
 export class Dialer {
-  readonly #libp2p: Libp2p;
-  readonly #limits: WireLimits;
-  readonly #log: Log;
-  readonly #isLinked: (peer: PeerId) => boolean;
-  readonly #isBanned: (peer: PeerId) => boolean;
-  readonly #attempts: ReadonlyMap<PeerId, Attempt>;
+  readonly #options: DialerOptions;
+  readonly #attempts = new Map<PeerId, Attempt>();
   #stopped = false;
 
-  constructor(options: {
-    readonly libp2p: Libp2p;
-    readonly limits: WireLimits;
-    readonly log: Log;
-    readonly targets: readonly PeerAddress[];
-    readonly isLinked: (peer: PeerId) => boolean;
-    readonly isBanned: (peer: PeerId) => boolean;
-  }) {
-    this.#libp2p = options.libp2p;
-    this.#limits = options.limits;
-    this.#log = options.log;
-    this.#isLinked = options.isLinked;
-    this.#isBanned = options.isBanned;
-    const { redialMsMin } = options.limits;
-    this.#attempts = new Map(
-      options.targets.map((target) => [
-        target.peer,
-        { target, delayMs: redialMsMin, timer: undefined, dialling: false },
-      ]),
-    );
+  constructor(options: DialerOptions) {
+    this.#options = options;
+    for (const { peer, address } of options.targets) {
+      this.#attempts.set(peer, {
+        peer,
+        addresses: [...(this.#attempts.get(peer)?.addresses ?? []), address],
+        preferred: undefined,
+        delayMs: options.limits.redialMsMin,
+        timer: undefined,
+        dialling: false,
+        outage: undefined,
+      });
+    }
   }
 
   start(): void {
@@ -54,37 +66,69 @@ export class Dialer {
   /** The peer is there: the next loss is tried again at once. */
   reached(peer: PeerId): void {
     const attempt = this.#attempts.get(peer);
-    if (attempt !== undefined) attempt.delayMs = this.#limits.redialMsMin;
+    if (attempt === undefined) return;
+    attempt.delayMs = this.#options.limits.redialMsMin;
+    attempt.outage = undefined;
   }
 
-  /** The peer is gone, whether it was ever usable or not. */
-  lost(peer: PeerId): void {
+  /** The peer is gone. `failure` says why, if its connection never became usable. */
+  lost(peer: PeerId, failure: string | undefined): void {
     const attempt = this.#attempts.get(peer);
-    if (attempt !== undefined && !attempt.dialling) this.#later(attempt);
+    if (attempt === undefined) return;
+    if (failure !== undefined) this.#failed(attempt, failure);
+    if (!attempt.dialling) this.#later(attempt);
   }
 
   #later(attempt: Attempt): void {
     if (this.#stopped) return;
     clearTimeout(attempt.timer);
-    const { redialMsMax } = this.#limits;
     // Peers that lost each other at one moment must not dial each other at one moment.
     const waitMs = attempt.delayMs * (0.5 + Math.random());
-    attempt.delayMs = Math.min(redialMsMax, attempt.delayMs * 2);
+    attempt.delayMs = Math.min(this.#options.limits.redialMsMax, attempt.delayMs * 2);
     attempt.timer = setTimeout(() => void this.#dial(attempt), waitMs);
   }
 
   async #dial(attempt: Attempt): Promise<void> {
-    const { peer, address } = attempt.target;
-    if (this.#stopped || attempt.dialling || this.#isLinked(peer)) return;
-    if (this.#isBanned(peer)) return this.#later(attempt);
+    const { isLinked, isBanned } = this.#options;
+    if (this.#stopped || attempt.dialling || isLinked(attempt.peer)) return;
+    if (isBanned(attempt.peer)) return this.#later(attempt);
     attempt.dialling = true;
+    attempt.outage ??= { sinceMs: performance.now(), reasonsWarned: new Set() };
     try {
-      await this.#libp2p.dial(address, { signal: AbortSignal.timeout(this.#limits.dialMs) });
+      await this.#connect(attempt);
     } catch (error) {
-      const reason = error instanceof Error ? error.message : String(error);
-      this.#log.write("debug", "peer not reached", { peer, address: address.toString(), reason });
+      this.#failed(attempt, reasonOf(error));
     }
     attempt.dialling = false;
-    if (!this.#isLinked(peer)) this.#later(attempt);
+    if (!isLinked(attempt.peer)) this.#later(attempt);
+  }
+
+  async #connect(attempt: Attempt): Promise<void> {
+    const { libp2p, limits, isLinked } = this.#options;
+    const lookups = await Promise.allSettled(attempt.addresses.map(resolveAddress));
+    const found = lookups.flatMap((lookup) => (lookup.status === "fulfilled" ? lookup.value : []));
+    if (found.length === 0) {
+      const failed = lookups.filter((lookup) => lookup.status === "rejected");
+      throw new AggregateError(failed.map(({ reason }): unknown => reason));
+    }
+    if (this.#stopped || isLinked(attempt.peer)) return;
+    const rank = (address: Multiaddr): number =>
+      attempt.preferred?.equals(address) === true ? 0 : 1;
+    const addresses = found.toSorted((one, other) => rank(one) - rank(other));
+    // libp2p tries one after the other, each for `dialMs`.
+    const signal = AbortSignal.timeout((addresses.length + 1) * limits.dialMs);
+    attempt.preferred = (await libp2p.dial(addresses, { signal })).remoteAddr;
+  }
+
+  #failed({ peer, addresses, outage }: Attempt, reason: string): void {
+    const { log, limits, isLinked } = this.#options;
+    if (this.#stopped || outage === undefined || isLinked(peer)) return;
+    const facts = { peer, address: addresses.join(","), reason };
+    const { sinceMs, reasonsWarned } = outage;
+    const isLasting = performance.now() - sinceMs >= limits.unreachableMs;
+    const isNews = !reasonsWarned.has(reason) && reasonsWarned.size < warningsMax;
+    if (!isLasting || !isNews) return log.write("debug", "peer not reached", facts);
+    reasonsWarned.add(reason);
+    log.write("warn", "peer unreachable", facts);
   }
 }

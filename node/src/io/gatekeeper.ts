@@ -1,8 +1,7 @@
 /** Who may connect: banned peers never, others while there is room. */
-import { isIP, Socket } from "node:net";
+import { SocketAddress } from "node:net";
 import type { Libp2pOptions } from "libp2p";
 import type { PeerId } from "#ports";
-import type { Connection } from "./link.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 type Gater = NonNullable<Libp2pOptions["connectionGater"]>;
@@ -14,8 +13,6 @@ export class Gatekeeper {
   readonly #accepts: (peer: PeerId) => boolean;
   readonly #addresses = new Map<string, number>();
   readonly #bannedUntilMs = new Map<PeerId, number>();
-  /** What the names of persistent peers led to. */
-  readonly #dialled = new Map<PeerId, string>();
 
   constructor(options: {
     readonly limits: WireLimits;
@@ -50,13 +47,6 @@ export class Gatekeeper {
     return {
       denyDialPeer: (peer) => this.isBanned(peer.toString()),
       denyDialMultiaddr: () => false,
-      denyOutboundConnection: (peer, connection) => {
-        const socket = "socket" in connection ? connection.socket : undefined;
-        if (socket instanceof Socket && socket.remoteAddress !== undefined) {
-          this.#dialled.set(peer.toString(), socket.remoteAddress);
-        }
-        return false;
-      },
       denyInboundConnection: (connection) => {
         const { host } = addressOf(connection.remoteAddr.toString());
         const count = this.#addresses.get(host) ?? 0;
@@ -68,14 +58,6 @@ export class Gatekeeper {
       denyInboundEncryptedConnection: (peer) => this.#refuses(peer.toString()),
       denyOutboundEncryptedConnection: (peer) => this.isBanned(peer.toString()),
     };
-  }
-
-  /** `host:port` of the other end, with the number behind a name that was dialled. */
-  addressOf({ remotePeer, remoteAddr, direction }: Connection): string {
-    const { host, port } = addressOf(remoteAddr.toString());
-    const isNamed = direction === "outbound" && isIP(host) === 0;
-    const ip = isNamed ? this.#dialled.get(remotePeer.toString()) : undefined;
-    return hostPort(ip ?? host, port);
   }
 
   #refuses(peer: PeerId): boolean {
@@ -96,8 +78,15 @@ export function addressOf(multiaddrText: string): {
   readonly port: string;
   readonly text: string;
 } {
-  const [, , host = "", , port = ""] = multiaddrText.split("/");
+  const [, , written = "", , port = ""] = multiaddrText.split("/");
+  const host = written.startsWith("::ffff:") ? unmapped(written) : written;
   return { host, port, text: hostPort(host, port) };
+}
+
+/** A listener on `[::]` sees IPv4 peers under mapped addresses (RFC 4291 §2.5.5.2). */
+function unmapped(host: string): string {
+  const { address } = new SocketAddress({ address: host, family: "ipv6" });
+  return address.includes(".") ? address.slice("::ffff:".length) : host;
 }
 
 function hostPort(host: string, port: string): string {

@@ -13,29 +13,42 @@ export interface PausableStream {
   resume(): void;
 }
 
+/** Bytes, or a list of the pieces in which they arrived. */
+export type Arrival = Uint8Array | Iterable<Uint8Array>;
+
+interface InboxOptions {
+  readonly channel: Channel;
+  readonly stream: PausableStream;
+  readonly limits: WireLimits;
+  readonly nowMs: () => number;
+  /** So many bytes were read, which complete these messages. */
+  readonly read: (bytes: number, messages: readonly Uint8Array[]) => void;
+  /** The stream breaks the rules of frames. */
+  readonly broken: (reason: string) => void;
+}
+
 /** Timers are not worth less: a pause of a millisecond costs more than it saves. */
 const pauseMsMin = 20;
 
 export class Inbox {
-  readonly #stream: PausableStream;
+  readonly #options: InboxOptions;
   readonly #reader: FrameReader;
   readonly #bytes: Allowance;
   readonly #messages: Allowance;
-  readonly #nowMs: () => number;
+  /**
+   * A resumed stream hands over a whole window at once. That is read piece by piece as it arrived,
+   * so that it keeps to the allowance and does not look like a flood.
+   */
+  readonly #backlog: Iterator<Uint8Array>[] = [];
   #unfinishedSinceMs: number | undefined;
-  #resuming: NodeJS.Timeout | undefined;
+  #state: "flowing" | "paused" | "resuming" | "ended" = "flowing";
+  #timer: NodeJS.Timeout | undefined;
 
-  constructor(options: {
-    readonly channel: Channel;
-    readonly stream: PausableStream;
-    readonly limits: WireLimits;
-    readonly nowMs: () => number;
-  }) {
-    const { channel, stream, limits } = options;
+  constructor(options: InboxOptions) {
+    const { channel, limits } = options;
     const receive = limits.receive[channel];
     const nowMs = options.nowMs();
-    this.#stream = stream;
-    this.#nowMs = options.nowMs;
+    this.#options = options;
     this.#reader = new FrameReader({
       bytesMax: messageBytesMax[channel],
       framesMax: receive.messagesAtOnceMax,
@@ -56,35 +69,69 @@ export class Inbox {
     return this.#unfinishedSinceMs;
   }
 
-  /** The messages that the chunk completes. @throws FrameError */
-  push(chunk: Uint8Array): readonly Uint8Array[] {
-    const nowMs = this.#nowMs();
-    const messages = this.#reader.push(chunk);
-    this.#bytes.spend(chunk.length, nowMs);
+  push(arrival: Arrival): void {
+    const pieces: Iterable<Uint8Array> = arrival instanceof Uint8Array ? [arrival] : arrival;
+    this.#backlog.push(pieces[Symbol.iterator]());
+    // yamux forgets a pause that is asked for inside `resume`, and goes on granting windows.
+    if (this.#state === "flowing") this.#readOrPause();
+  }
+
+  #readOrPause(): void {
+    const waitMs = this.#readBacklog();
+    if (waitMs === 0 || this.#state === "ended") return;
+    this.#state = "paused";
+    whileOpen(() => this.#options.stream.pause());
+    this.#wakeAfter(waitMs);
+  }
+
+  #wakeAfter(waitMs: number): void {
+    this.#timer = setTimeout(() => this.#wake(), Math.max(pauseMsMin, Math.ceil(waitMs)));
+  }
+
+  #wake(): void {
+    const waitMs = this.#readBacklog();
+    if (this.#state === "ended") return;
+    if (waitMs > 0) return this.#wakeAfter(waitMs);
+    this.#state = "resuming";
+    whileOpen(() => this.#options.stream.resume());
+    if (this.#state !== "resuming") return;
+    this.#state = "flowing";
+    this.#readOrPause();
+  }
+
+  /** Returns how long to wait for more allowance; 0 if the backlog is empty and some is left. */
+  #readBacklog(): number {
+    for (;;) {
+      const nowMs = this.#options.nowMs();
+      const waitMs = Math.max(this.#bytes.waitMs(nowMs), this.#messages.waitMs(nowMs));
+      const [pieces] = this.#backlog;
+      if (waitMs > 0 || pieces === undefined) return waitMs;
+      const piece = pieces.next();
+      if (piece.done === true) this.#backlog.shift();
+      else this.#read(piece.value, nowMs);
+    }
+  }
+
+  #read(piece: Uint8Array, nowMs: number): void {
+    let messages: readonly Uint8Array[];
+    try {
+      messages = this.#reader.push(piece);
+    } catch (error) {
+      return this.#options.broken(error instanceof Error ? error.message : "bad frame");
+    }
+    this.#bytes.spend(piece.length, nowMs);
     this.#messages.spend(messages.length, nowMs);
     if (this.#reader.heldBytes === 0) this.#unfinishedSinceMs = undefined;
     else if (messages.length > 0) this.#unfinishedSinceMs = nowMs;
     else this.#unfinishedSinceMs ??= nowMs;
-    this.#slowDown(nowMs);
-    return messages;
-  }
-
-  #slowDown(nowMs: number): void {
-    const waitMs = Math.max(this.#bytes.waitMs(nowMs), this.#messages.waitMs(nowMs));
-    if (waitMs === 0 || this.#resuming !== undefined) return;
-    whileOpen(() => this.#stream.pause());
-    this.#resuming = setTimeout(() => this.#resume(), Math.max(pauseMsMin, Math.ceil(waitMs)));
-  }
-
-  #resume(): void {
-    this.#resuming = undefined;
-    whileOpen(() => this.#stream.resume());
+    this.#options.read(piece.length, messages);
   }
 
   /** The link is gone, and its stream is not to be touched any more. */
   end(): void {
-    clearTimeout(this.#resuming);
-    this.#resuming = undefined;
+    this.#state = "ended";
+    this.#backlog.length = 0;
+    clearTimeout(this.#timer);
   }
 }
 

@@ -3,9 +3,10 @@
  * and reported, once all six are there. Small messages of one turn travel in one write, since
  * every write costs an encrypted frame of its own (10 to 20 times the price).
  */
+import { Allowance } from "@pyralog/chain/base";
 import type { Channel, PeerId } from "#ports";
 import { SendQueue } from "./frames.ts";
-import { Inbox, type PausableStream } from "./inbox.ts";
+import { Inbox, type Arrival, type PausableStream } from "./inbox.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 /** What a link asks of a libp2p connection. */
@@ -25,13 +26,8 @@ export interface Stream extends PausableStream {
   readonly writableNeedsDrain: boolean;
   send(chunk: Uint8Array): boolean;
   abort(error: Error): void;
-  addEventListener(type: "message", listener: (event: { readonly data: Chunk }) => void): void;
+  addEventListener(type: "message", listener: (event: { readonly data: Arrival }) => void): void;
   addEventListener(type: "drain" | "close" | "remoteCloseWrite", listener: () => void): void;
-}
-
-interface Chunk {
-  readonly byteLength: number;
-  subarray(): Uint8Array;
 }
 
 /** In the order in which they may use the wire. */
@@ -72,6 +68,8 @@ export class Link {
   readonly #inbound = new Map<Channel, Stream>();
   readonly #inboxes: Inbox[] = [];
   readonly #queues: ReadonlyMap<Channel, SendQueue>;
+  /** The peer's allowance of messages, taken to be like ours. A window may hold minutes of it. */
+  readonly #peerAllowances: ReadonlyMap<Channel, Allowance>;
   #state: "opening" | "ready" | "closed" = "opening";
   #wasReady = false;
   #flush: NodeJS.Immediate | undefined;
@@ -92,6 +90,12 @@ export class Link {
     this.lastReceivedMs = this.openedMs;
     this.#queues = new Map(
       channels.map((channel) => [channel, new SendQueue(options.limits.queues[channel])]),
+    );
+    this.#peerAllowances = new Map(
+      channels.map((channel) => {
+        const perSecond = options.limits.receive[channel].messagesPerSecond;
+        return [channel, new Allowance({ perSecond, max: 1, nowMs: this.openedMs })];
+      }),
     );
     this.connection.addEventListener("close", () => this.#end("connection closed"));
   }
@@ -179,28 +183,27 @@ export class Link {
 
   #listen(channel: Channel, stream: Stream): void {
     const { limits, nowMs, events } = this.#options;
-    const inbox = new Inbox({ channel, stream, limits, nowMs });
+    const inbox: Inbox = new Inbox({
+      channel,
+      stream,
+      limits,
+      nowMs,
+      broken: (reason) => events.misbehaved(this, reason),
+      read: (length, messages) => {
+        this.#received = true;
+        this.#bytesReceived += length;
+        for (const bytes of messages) {
+          // The handler of one message may have banned the peer.
+          if (!this.ready) return;
+          if (bytes.length > 0) events.received(this, { channel, bytes });
+        }
+        if (inbox.unfinishedBytes > 0) events.holding();
+      },
+    });
     this.#inboxes.push(inbox);
     stream.addEventListener("message", ({ data }) => {
-      if (this.#state !== "ready") return;
-      this.#received = true;
-      this.#bytesReceived += data.byteLength;
-      for (const bytes of this.#messagesOf(inbox, data.subarray())) {
-        // The handler of one message may have banned the peer.
-        if (!this.ready) return;
-        if (bytes.length > 0) events.received(this, { channel, bytes });
-      }
-      if (inbox.unfinishedBytes > 0) events.holding();
+      if (this.#state === "ready") inbox.push(data);
     });
-  }
-
-  #messagesOf(inbox: Inbox, chunk: Uint8Array): readonly Uint8Array[] {
-    try {
-      return inbox.push(chunk);
-    } catch (error) {
-      this.#options.events.misbehaved(this, error instanceof Error ? error.message : "bad frame");
-      return [];
-    }
   }
 
   /** False where the queue is full or the link not ready: the message was not taken. */
@@ -225,7 +228,8 @@ export class Link {
 
   #noteStalls(nowMs: number, isAlive: boolean): void {
     for (const [channel, queue] of this.#queues) {
-      const moves = isAlive || queue.length === 0 || this.#written.has(channel);
+      const isThrottled = this.#peerAllowances.get(channel)?.isLeft(nowMs) === false;
+      const moves = isAlive || isThrottled || queue.length === 0 || this.#written.has(channel);
       if (moves) this.#stalledSinceMs.delete(channel);
       else if (!this.#stalledSinceMs.has(channel)) this.#stalledSinceMs.set(channel, nowMs);
     }
@@ -257,7 +261,9 @@ export class Link {
     while (this.#state === "ready" && queue.length > 0 && !stream.writableNeedsDrain) {
       if (written >= turnBytesMax) return this.#flushSoon();
       this.#written.add(channel);
+      const { length } = queue;
       written += this.#write(stream, queue.take(chunkBytes));
+      this.#peerAllowances.get(channel)?.spend(length - queue.length, this.#options.nowMs());
     }
   }
 

@@ -33,7 +33,10 @@ export interface WireLimits {
   readonly banMs: number;
   /** Banned peers that are remembered; beyond it the first is forgotten. */
   readonly bansMax: number;
+  /** For each address of a peer, after its name was looked up. */
   readonly dialMs: number;
+  /** A persistent peer that is not reached for so long is warned of. */
+  readonly unreachableMs: number;
   readonly redialMsMin: number;
   readonly redialMsMax: number;
   readonly queues: Readonly<Record<Channel, QueueLimits>>;
@@ -65,6 +68,7 @@ export const wireLimitsDefault: WireLimits = {
   banMs: 60_000,
   bansMax: 10_000,
   dialMs: 4_000,
+  unreachableMs: 10_000,
   redialMsMin: 200,
   redialMsMax: 2_000,
   queues: {

@@ -314,6 +314,29 @@ describe("a link to a peer", () => {
     assert.ok(link.queuedBytes > 3 * half.length);
   });
 
+  it("waits for a peer that is still reading what it was sent, at its allowance", async () => {
+    const { link, connection } = await aReadyLink();
+    const stream = connection.streams.get("evidence");
+    assert.ok(stream !== undefined);
+    const { heartbeatMs, stalledMs, receive } = wireLimitsDefault;
+    const readingMs = 60_000;
+    for (let second = 0; second < readingMs / 1000; second++) {
+      for (let sent = 0; sent < receive.evidence.messagesPerSecond; sent++) {
+        link.send("evidence", Uint8Array.of(1));
+      }
+      await turn();
+    }
+    stream.writableNeedsDrain = true;
+    link.send("evidence", Uint8Array.of(1));
+    let nowMs = 0;
+    for (; link.faultAt(nowMs) === undefined; nowMs += heartbeatMs) {
+      link.lastReceivedMs = nowMs;
+      link.tick(nowMs, false);
+      await turn();
+    }
+    assert.equal(nowMs, readingMs + stalledMs + heartbeatMs);
+  });
+
   it("gives up a peer that takes nothing of what waits on one of its channels", async () => {
     const { link, connection } = await aReadyLink();
     const stream = connection.streams.get("sync");
