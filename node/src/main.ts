@@ -58,6 +58,19 @@ program
   .description("print who answers for the cluster: pyralog cluster agent $(pyralogd show-agent)")
   .action(async () => print(await verbs.showAgent(home())));
 
+const agent = program.command("agent").description("manage the keys of the cluster's agent");
+agent
+  .command("rotate")
+  .description("make new agent keys, and keep the old ones for decryption")
+  .option("--keep-account", "replace only the encryption key")
+  .action(async (own: { keepAccount?: boolean }) => {
+    print(await verbs.rotateAgent({ home: home(), ...own }));
+  });
+agent
+  .command("import <file>")
+  .description("add the keys of another agent_key.json as retired keys")
+  .action(async (file: string) => print(await verbs.importAgent({ home: home(), file })));
+
 program
   .command("config")
   .description("check the settings")

@@ -114,6 +114,22 @@ const refusals = {
   KEY_HELD: refusal(grpcStatus.aborted, "key is held by a transaction across clusters"),
   /** It was away or restored, and the chain may have decided about the key meanwhile. */
   CHAIN_BEHIND: refusal(unavailable, "cluster has not caught up with the chain"),
+  KEY_IN_DOUBT: refusal(
+    failedPrecondition,
+    "key is locked by a cross-cluster transaction whose outcome is unknown or unreadable; " +
+      "an administrator must resolve it (pyralog cluster in-doubt)",
+  ),
+  NOT_IN_DOUBT: refusal(notFound, "transaction is not in doubt in this cluster"),
+  RESOLUTION_INVALID: refusal(invalidArgument, "resolution must be commit or abort"),
+  WRITES_UNKNOWN: refusal(
+    failedPrecondition,
+    "the transaction's writes are unknown here; import the agent key that decrypts it, " +
+      "or abort it and write its values by hand",
+  ),
+  COMMIT_DEFERRED: refusal(
+    failedPrecondition,
+    "transaction is committed; resolve the earlier in-doubt transactions to apply it",
+  ),
   ACCOUNT_INVALID: refusal(invalidArgument, "an account of the chain has 20 bytes"),
 
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),

@@ -5,8 +5,9 @@
  */
 export type { Across } from "./across/across.ts";
 export { restoredNote } from "./across/backlog.ts";
+export { lockedKeys, type DoubtReason, type InDoubt } from "./across/in-doubt.ts";
 export type { PartRefusal } from "./across/judge-part.ts";
-export type { PreparedPart } from "./across/prepared-part.ts";
+export { decision, type PreparedPart } from "./across/prepared-part.ts";
 export { alarmType, isGrowing, type Alarms } from "./alarms.ts";
 export { nobody, type Identity } from "./auth/access.ts";
 export type { Auth } from "./auth/auth.ts";

@@ -77,6 +77,9 @@ export class KeyValueMachine {
       store: this.#notes,
       keyspace: this.#keyspace,
       refusalOf: (request) => this.alarms.refusalOf(request),
+      endRevision: () => {
+        if (this.#versions.endRevision()) this.#watches.notify();
+      },
     });
   }
 
@@ -292,6 +295,7 @@ export class KeyValueMachine {
 
   #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
     const { alarm, outsideWrites, reserveIds, chainHeight, changeGrant, skipBlocks } = request;
+    const { resolveInDoubt } = request;
     if (alarm !== undefined) return ok({ kind: "alarm", response: this.alarms.apply(alarm) });
     if (reserveIds !== undefined) return this.ids.apply(reserveIds);
     if (chainHeight !== undefined) {
@@ -304,6 +308,10 @@ export class KeyValueMachine {
     if (skipBlocks !== undefined) {
       this.across.skipBlocks();
       return ok({ kind: "skipBlocks" });
+    }
+    if (resolveInDoubt !== undefined) {
+      const error = this.across.resolve(resolveInDoubt);
+      return error === undefined ? ok({ kind: "resolveInDoubt" }) : refused(error);
     }
     if (outsideWrites === undefined) return undefined;
     return ok({ kind: "outsideWrites", isNew: this.outside.apply(outsideWrites) });

@@ -47,6 +47,7 @@ export type Answer =
   | { readonly kind: "chainHeight"; readonly isNew: boolean }
   | { readonly kind: "changeGrant" }
   | { readonly kind: "skipBlocks" }
+  | { readonly kind: "resolveInDoubt" }
   /** An entry without a request, such as a new leader's first. */
   | { readonly kind: "nothing" };
 

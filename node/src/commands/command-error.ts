@@ -20,6 +20,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `PARTITION_UNKNOWN`: no partition has that number.
  * - `BACKUP_UNUSABLE`: the file holds no cluster's data, or not all of it.
  * - `EPOCH_INVALID`: ids have no such epoch.
+ * - `AGENT_KEYS_TOO_MANY`: the agent key file holds as many retired keys as it may.
  * - `DATA_PRESENT`: the home holds data that would be lost.
  */
 export type CommandErrorCode =
@@ -42,6 +43,7 @@ export type CommandErrorCode =
   | "PARTITION_UNKNOWN"
   | "BACKUP_UNUSABLE"
   | "EPOCH_INVALID"
+  | "AGENT_KEYS_TOO_MANY"
   | "DATA_PRESENT";
 
 /** What a verb could not do; its message is one line for the operator. */

@@ -3,6 +3,7 @@
  * whole node; the others read the home or ask a running node. Every verb is loaded when it is
  * called, so that the small ones stay fast.
  */
+import type { RotateOptions } from "./change-agent.ts";
 import type { ThreadWorld } from "./cluster/run-thread.ts";
 import type { ExportOptions } from "./export.ts";
 import type { MemberOptions } from "./cluster/change-members.ts";
@@ -60,6 +61,19 @@ export async function showValidator(home: string): Promise<string> {
 export async function showAgent(home: string): Promise<string> {
   const verb = await import("./show-agent.ts");
   return verb.showAgent(home);
+}
+
+export async function rotateAgent(options: RotateOptions): Promise<string> {
+  const verb = await import("./change-agent.ts");
+  return verb.rotateAgent(options);
+}
+
+export async function importAgent(options: {
+  readonly home: string;
+  readonly file: string;
+}): Promise<string> {
+  const verb = await import("./change-agent.ts");
+  return verb.importAgent(options);
 }
 
 export async function validateConfig(home: string): Promise<string> {

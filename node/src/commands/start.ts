@@ -46,6 +46,7 @@ import {
   type MetricsRegistry,
   type NodeInfo,
 } from "#rpc";
+import { InDoubtCount } from "./across/in-doubt-count.ts";
 import { openDesk } from "./across/open-desk.ts";
 import { openEthereum } from "./ethereum/open-ethereum.ts";
 import { startCluster } from "./cluster/start-cluster.ts";
@@ -170,12 +171,14 @@ async function run(parts: Run): Promise<void> {
     logs.module("node").write("info", "no block before the time of genesis: waiting", facts);
   }
   await node.start();
-  const rpcPort = await openRpc(parts, { node, application, wire, info, metrics });
+  const inDoubt = new InDoubtCount(metrics);
+  const served = { node, application, wire, info: inDoubt.shownIn(info), metrics };
+  const rpcPort = await openRpc(parts, served);
   await startMetrics({ setup, metrics, log: logs.module("rpc"), closing });
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  await openCluster(parts, { node, application, crypto });
+  await openCluster(parts, { inDoubt, node, application, crypto });
 }
 
 async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {
@@ -258,7 +261,15 @@ async function openRpc(
 
 async function openCluster(
   { setup, outer, logs, logOptions, links, failed, closing }: Run,
-  chainSide: { readonly node: Node; readonly application: Application; readonly crypto: Crypto },
+  {
+    inDoubt,
+    ...chainSide
+  }: {
+    readonly inDoubt: InDoubtCount;
+    readonly node: Node;
+    readonly application: Application;
+    readonly crypto: Crypto;
+  },
 ): Promise<void> {
   const isElsewhere = setup.etcd !== undefined;
   if (setup.config.cluster.listen === undefined && !isElsewhere) return;
@@ -270,7 +281,15 @@ async function openCluster(
   const chain = isElsewhere ? undefined : openDesk(desk);
   try {
     const entry = outer.clusterEntry;
-    const cluster = await startCluster({ setup, log: logOptions, links, chain, entry, failed });
+    const cluster = await startCluster({
+      setup,
+      log: logOptions,
+      links,
+      chain,
+      inDoubt,
+      entry,
+      failed,
+    });
     closing.unshift(() => cluster.stop());
   } catch (error) {
     const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";

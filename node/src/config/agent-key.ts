@@ -3,7 +3,8 @@
  * for it. All members of a cluster have the same file, since any of them may have to answer.
  */
 import { createECDH, createPrivateKey, createPublicKey, randomBytes } from "node:crypto";
-import { writeFileSync } from "node:fs";
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 import {
   base64FromBytes,
   bytesFromBase64,
@@ -25,11 +26,16 @@ interface KeyPair {
   readonly publicKey: Uint8Array;
 }
 
-export interface AgentKey {
+export interface AgentKeys {
   /** secp256k1, with the 20 bytes of its account (Cosmos' way, not Ethereum's). */
   readonly account: KeyPair & { readonly address: Uint8Array };
   /** X25519. */
   readonly encryption: KeyPair;
+}
+
+export interface AgentKey extends AgentKeys {
+  /** Earlier keys. They decrypt what was encrypted for them, after a restore too. */
+  readonly retired: readonly AgentKeys[];
 }
 
 const secretBytes = 32;
@@ -39,14 +45,15 @@ const types = {
 } as const;
 
 export function createAgentKey(): AgentKey {
-  return agentKeyFromSecrets({ account: createSecret(), encryption: createSecret() });
+  const secrets = { account: createSecret(), encryption: createSecret() };
+  return { ...agentKeyFromSecrets(secrets), retired: [] };
 }
 
 function createSecret(): Uint8Array {
   return new Uint8Array(randomBytes(secretBytes));
 }
 
-function agentKeyFromSecrets(secrets: Readonly<Record<keyof AgentKey, Uint8Array>>): AgentKey {
+function agentKeyFromSecrets(secrets: Readonly<Record<keyof AgentKeys, Uint8Array>>): AgentKeys {
   const [account, encryption] = [accountKey(secrets.account), encryptionKey(secrets.encryption)];
   return { account: { ...account, address: secp256k1Address(account.publicKey) }, encryption };
 }
@@ -67,11 +74,32 @@ function encryptionKey(secretKey: Uint8Array): KeyPair {
   return { secretKey, publicKey: new Uint8Array(spki.subarray(-secretBytes)) };
 }
 
-export function jsonFromAgentKey({ account, encryption }: AgentKey): string {
-  return jsonText({
+export function jsonFromAgentKey({ retired, ...current }: AgentKey): string {
+  const more = retired.length === 0 ? {} : { retired: retired.map(keysJson) };
+  return jsonText({ ...keysJson(current), ...more });
+}
+
+function keysJson({ account, encryption }: AgentKeys): JsonRecord {
+  return {
     account: secretJson(types.account, account),
     encryption: secretJson(types.encryption, encryption),
-  });
+  };
+}
+
+/** Atomically: a crash leaves the old file or the new one. */
+export function replaceAgentKey(path: string, key: AgentKey): void {
+  const unfinished = `${path}.new`;
+  rmSync(unfinished, { force: true });
+  saveAgentKey(unfinished, key);
+  renameSync(unfinished, path);
+  // Windows cannot open a directory.
+  if (process.platform === "win32") return;
+  const directory = openSync(dirname(path), "r");
+  try {
+    fsyncSync(directory);
+  } finally {
+    closeSync(directory);
+  }
 }
 
 /** Into a home that has none: it is never written over. */
@@ -87,17 +115,32 @@ function secretJson(type: string, { secretKey, publicKey }: KeyPair): JsonRecord
 export function loadAgentKey(path: string): Result<AgentKey, Mistake> {
   const json = loadKeyFile(path);
   if (json.kind === "refused") return json;
-  const account = pairFromJson(json.value, { name: "account", pairOf: accountKey });
-  if (account === undefined) return refused(notAKey(path, "account"));
-  const encryption = pairFromJson(json.value, { name: "encryption", pairOf: encryptionKey });
-  if (encryption === undefined) return refused(notAKey(path, "encryption"));
+  const current = keysFromJson(json.value);
+  if (current.kind === "refused") return refused(notAKey(path, { name: current.error }));
+  const written = json.value["retired"] ?? [];
+  const items: readonly unknown[] = Array.isArray(written) ? written : [undefined];
+  const retired: AgentKeys[] = [];
+  for (const [index, item] of items.entries()) {
+    const keys = keysFromJson(isRecord(item) ? item : {});
+    if (keys.kind === "ok") retired.push(keys.value);
+    else return refused(notAKey(path, { name: keys.error, within: `retired[${index}].` }));
+  }
+  return ok({ ...current.value, retired });
+}
+
+/** Refuses with the name of the first key that is invalid. */
+function keysFromJson(json: JsonRecord): Result<AgentKeys, keyof AgentKeys> {
+  const account = pairFromJson(json, { name: "account", pairOf: accountKey });
+  if (account === undefined) return refused("account");
+  const encryption = pairFromJson(json, { name: "encryption", pairOf: encryptionKey });
+  if (encryption === undefined) return refused("encryption");
   return ok({ account: { ...account, address: secp256k1Address(account.publicKey) }, encryption });
 }
 
 /** Nothing unless the file holds a secret with the public key that belongs to it. */
 function pairFromJson(
   json: JsonRecord,
-  of: { readonly name: keyof AgentKey; readonly pairOf: (secretKey: Uint8Array) => KeyPair },
+  of: { readonly name: keyof AgentKeys; readonly pairOf: (secretKey: Uint8Array) => KeyPair },
 ): KeyPair | undefined {
   const written = json[of.name];
   if (!isRecord(written) || written["type"] !== types[of.name]) return undefined;
@@ -118,13 +161,16 @@ function isSecp256k1Secret(secretKey: Uint8Array): boolean {
 }
 
 /** The text itself is not repeated: it may be a secret. */
-function notAKey(path: string, key: keyof AgentKey): Mistake {
+function notAKey(
+  path: string,
+  { name, within = "" }: { readonly name: keyof AgentKeys; readonly within?: string },
+): Mistake {
   return {
     code: "KEY_FILE_INVALID",
     file: path,
-    key,
+    key: within + name,
     value: "(hidden)",
-    problem: `is not a ${types[key]} in base64, the secret and its public key`,
+    problem: `is not a ${types[name]} in base64, the secret and its public key`,
     remedy: "restore the file from its backup, or copy it from another member of the cluster",
   };
 }

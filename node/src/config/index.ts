@@ -4,7 +4,14 @@
  * remedy, before anything is written. What all operators agree on is genesis: its file is read
  * here too, but what it means is judged by `chain/types` and by the application.
  */
-export { createAgentKey, loadAgentKey, saveAgentKey, type AgentKey } from "./agent-key.ts";
+export {
+  createAgentKey,
+  loadAgentKey,
+  replaceAgentKey,
+  saveAgentKey,
+  type AgentKey,
+  type AgentKeys,
+} from "./agent-key.ts";
 export {
   ConfigError,
   lineFromMistake,

@@ -11,3 +11,4 @@ export {
   type OpenedPart,
   type SubmittedPart,
 } from "./federation.ts";
+export type { Gap, Recalled } from "./gap.ts";

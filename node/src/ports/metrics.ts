@@ -38,6 +38,7 @@ export type GaugeName =
   | "consensus_block_size_bytes"
   | "consensus_quorum_prevote_delay"
   | "consensus_quorum_precommit_delay"
+  | "across_in_doubt"
   | "blocksync_syncing"
   | "blocksync_latest_block_height"
   | "mempool_size"

@@ -3,11 +3,13 @@ import { beforeEach, describe, it } from "mocha";
 import { etcd } from "@pyralog/chain/codec";
 import type { HeightNews } from "@pyralog/chain/modules";
 import { createAddress } from "@pyralog/chain/types";
-import type { PreparedPart } from "@pyralog/node/cluster";
+import type { InDoubt, PreparedPart } from "@pyralog/node/cluster";
 import {
   Federation,
   type FederationEffect,
   type FederationOptions,
+  type Gap,
+  type Recalled,
   type SubmittedPart,
 } from "@pyralog/node/federation";
 
@@ -40,12 +42,19 @@ const prepared = (id: bigint, isAnswered = false): PreparedPart => ({
   reads: undefined,
   keysHeld: 1,
   isAnswered,
+  decision: 0,
 });
 
 const read = (through: bigint, brought: readonly HeightNews[] = []) =>
   ({ kind: "read", heights: { base: 1n, through, news: brought } }) as const;
 const readFrom = (base: bigint, through: bigint) =>
   ({ kind: "read", heights: { base, through, news: [] } }) as const;
+const recalled = (gap: Gap, more: Partial<Recalled>) =>
+  ({
+    kind: "recalled",
+    gap,
+    recalled: { outcomes: [], forgotten: [], missed: [], isComplete: true, ...more },
+  }) as const;
 const tip = (at: bigint) => ({ kind: "height", height: at }) as const;
 
 function proposed(effects: readonly FederationEffect[]): etcd.ChainHeight {
@@ -57,19 +66,21 @@ function proposed(effects: readonly FederationEffect[]): etcd.ChainHeight {
 describe("a cluster's side of transactions across clusters", () => {
   let height: bigint | undefined;
   let waiting: readonly PreparedPart[];
+  let doubts: readonly InDoubt[];
   let [isBehind, maySkip] = [false, false];
 
   beforeEach(() => {
     height = 1n;
     [isBehind, maySkip] = [false, false];
-    waiting = [];
+    [waiting, doubts] = [[], []];
   });
 
   const aFederation = (more: Partial<FederationOptions> = {}): Federation =>
     new Federation({
       cluster,
       limits,
-      state: () => ({ height, waiting: () => waiting, isBehind, maySkip }),
+      initialHeight: 1n,
+      state: () => ({ height, waiting: () => waiting, inDoubt: () => doubts, isBehind, maySkip }),
       open: ({ sealed: bytes }) =>
         bytes.length === 0 ? undefined : { txn: etcd.txnRequestWire.empty(), replyKey: bytes },
       ...more,
@@ -160,19 +171,79 @@ describe("a cluster's side of transactions across clusters", () => {
     assert.deepEqual(federation.step(readFrom(41n, 91n)), []);
   });
 
-  it("goes on without them as its operator says, with the outcomes that are still known", () => {
+  it("goes on without them as its operator says, and never takes an unknown outcome for one", () => {
     waiting = [prepared(7n), prepared(8n)];
     maySkip = true;
     const federation = aFederation();
     federation.step(tip(90n));
-    assert.deepEqual(federation.step(readFrom(40n, 90n)), [
-      { kind: "recall", through: 39n, ids: [7n, 8n] },
-    ]);
+    const gap = { after: 1n, through: 39n, ids: [7n, 8n] };
+    assert.deepEqual(federation.step(readFrom(40n, 90n)), [{ kind: "recall", gap }]);
     const outcomes = [{ id: 7n, isCommitted: true }];
-    const effects = federation.step({ kind: "recalled", through: 39n, outcomes });
-    assert.deepEqual(effects[0], { kind: "read", from: 40n });
-    const { height: at, outcomes: followed } = proposed(effects.slice(1));
-    assert.deepEqual([at, followed], [39n, outcomes]);
+    const missed = [{ id: 9n, account: cluster }];
+    const effects = federation.step(recalled(gap, { outcomes, forgotten: [8n], missed }));
+    assert.deepEqual(effects.slice(0, 2), [
+      { kind: "skipped", from: 2n, to: 39n, missed: 1, isComplete: true },
+      { kind: "read", from: 40n },
+    ]);
+    const entry = proposed(effects.slice(2));
+    assert.deepEqual(
+      [entry.height, entry.outcomes, entry.forgotten, entry.missed.map(({ id }) => id)],
+      [39n, outcomes, [{ id: 8n }], [9n]],
+    );
+  });
+
+  it("concludes nothing from a query that failed, and asks again with the next height", () => {
+    [waiting, maySkip] = [[prepared(7n, true)], true];
+    const federation = aFederation();
+    const gap = { after: 1n, through: 39n, ids: [7n] };
+    federation.step(tip(90n));
+    federation.step(readFrom(40n, 90n));
+    assert.deepEqual(federation.step({ kind: "recalled", gap, recalled: undefined }), []);
+    federation.step(tip(91n));
+    assert.deepEqual(federation.step(readFrom(40n, 91n)), [{ kind: "recall", gap }]);
+  });
+
+  it("crosses to an exported genesis by itself only if nothing was missed", () => {
+    const gap = { after: 1n, through: 39n, ids: [] };
+    const missed = [{ id: 9n, account: cluster }];
+    const firstEffects = [{}, { missed }, { isComplete: false }].map((state) => {
+      const federation = aFederation({ initialHeight: 40n });
+      federation.step(tip(41n));
+      assert.deepEqual(federation.step(readFrom(40n, 41n)), [{ kind: "recall", gap }]);
+      return federation.step(recalled(gap, state))[0]?.kind;
+    });
+    assert.deepEqual(firstEffects, ["skipped", "missing", "missing"]);
+  });
+
+  it("reports a commit that it voted for and has no part of", () => {
+    const federation = aFederation();
+    federation.step(tip(2n));
+    const answered = [7n, 8n].map((id) => ({ id, cluster, isYes: true }));
+    const decided = [7n, 8n, 9n].map((id) => ({ id, isCommitted: id !== 8n }));
+    const { missed } = proposed(federation.step(read(2n, [news(2n, { answered, decided })])));
+    assert.deepEqual(
+      missed.map(({ id }) => id),
+      [7n],
+    );
+  });
+
+  it("keeps the ciphertext of an unreadable part, which a leader with the key decrypts", () => {
+    const keyless = aFederation({ open: () => undefined });
+    keyless.step(tip(2n));
+    const [part] = proposed(keyless.step(read(2n, [news(2n, { submitted: [aPart(7n)] })]))).parts;
+    assert.deepEqual(part?.sealed, sealed);
+    doubts = [{ prepared: { ...prepared(7n, true), part }, reason: "unreadable" }];
+    assert.deepEqual(aFederation({ open: () => undefined }).step(tip(0n)), []);
+    const [decrypted] = proposed(aFederation().step(tip(0n))).decrypted;
+    assert.deepEqual([decrypted?.id, decrypted?.txn], [7n, etcd.txnRequestWire.empty()]);
+  });
+
+  it("bounds reads by the chain's parameter, less what encryption adds", () => {
+    const federation = aFederation();
+    federation.step(tip(2n));
+    const { heights } = read(2n, [news(2n, { submitted: [aPart(7n)] })]);
+    const input = { kind: "read", heights: { ...heights, sealedReadsBytesMax: 300 } } as const;
+    assert.deepEqual(proposed(federation.step(input)).answerLimits, { readsBytesMax: 220 });
   });
 
   it("says that it has caught up where that is waited for", () => {

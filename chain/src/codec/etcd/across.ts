@@ -32,6 +32,8 @@ export const chainPartWire = message("pyralog.cluster.ChainPart", {
   bound: enumeration(6),
   /** Why the part could not even be read; then there is no `txn`. */
   refusal: string(7),
+  /** The ciphertext of a part that could not be decrypted, for a leader that has the key. */
+  sealed: bytes(8),
 });
 export type ChainPart = MessageValue<typeof chainPartWire>;
 
@@ -48,6 +50,14 @@ export const chainAnswerWire = message("pyralog.cluster.ChainAnswer", {
 });
 export type ChainAnswer = MessageValue<typeof chainAnswerWire>;
 
+/** The parameters of the chain that bound an answer. */
+const answerLimitsWire = message("pyralog.cluster.AnswerLimits", {
+  /** Of the values that a part reads, before encryption. */
+  readsBytesMax: uint32(1),
+});
+
+const transactionIdWire = message("pyralog.cluster.TransactionId", { id: uint64(1) });
+
 /** All that one height brought this cluster. It takes effect once, whoever proposes it. */
 export const chainHeightWire = message("pyralog.cluster.ChainHeight", {
   height: uint64(1),
@@ -59,6 +69,16 @@ export const chainHeightWire = message("pyralog.cluster.ChainHeight", {
   accountKeysMax: uint32(6),
   /** With it the log has all that the chain had decided by then. */
   isCurrent: bool(7),
+  /** Absent in entries of earlier releases. */
+  answerLimits: optional(8, answerLimitsWire),
+  /** The operator address under which the leader follows the chain. */
+  cluster: bytes(9),
+  /** Prepared transactions whose outcome neither a block nor the chain's state has any more. */
+  forgotten: repeated(10, transactionIdWire),
+  /** Transactions that this cluster voted for and that were committed in skipped blocks. */
+  missed: repeated(11, chainPartWire),
+  /** Unreadable parts that the leader has decrypted. They take effect at any height. */
+  decrypted: repeated(12, chainPartWire),
 });
 export type ChainHeight = MessageValue<typeof chainHeightWire>;
 
@@ -80,6 +100,52 @@ export type ChangeGrant = MessageValue<typeof changeGrantWire>;
 
 /** Where blocks are gone that the cluster has not read, it goes on without them. */
 export const skipBlocksRequestWire = message("pyralog.cluster.v1.SkipBlocksRequest", {});
+
+/** An administrator's decision on an in-doubt transaction; also its log entry. */
+export const resolveRequestWire = message("pyralog.cluster.v1.ResolveRequest", {
+  id: uint64(1),
+  /** A `resolution`. */
+  resolution: enumeration(2),
+});
+export type ResolveRequest = MessageValue<typeof resolveRequestWire>;
+
+/** Zero is refused, so that an omitted field never means abort. */
+export const resolution = { commit: 1, abort: 2 } as const;
+
+export const resolveResponseWire = message("pyralog.cluster.v1.ResolveResponse", {
+  header: optional(1, responseHeaderWire),
+  /** The commit is recorded, and is applied after an earlier in-doubt transaction. */
+  isDeferred: bool(2),
+});
+
+export const inDoubtRequestWire = message("pyralog.cluster.v1.InDoubtRequest", {});
+
+const lockedRangeWire = message("pyralog.cluster.v1.LockedRange", {
+  key: bytes(1),
+  /** As in a RangeRequest. */
+  rangeEnd: bytes(2),
+});
+
+const inDoubtTransactionWire = message("pyralog.cluster.v1.InDoubtTransaction", {
+  id: uint64(1),
+  /** The sender: 20 bytes. */
+  account: bytes(2),
+  /** `unreadable`, `forgotten`, `missed`, `deferred` or `unfollowed`. */
+  reason: string(3),
+  /** Whether it is known to be committed. */
+  isCommitted: bool(4),
+  /** The first of `lockCount`. */
+  locks: repeated(5, lockedRangeWire),
+  lockCount: uint32(6),
+});
+export type InDoubtTransaction = MessageValue<typeof inDoubtTransactionWire>;
+
+export const inDoubtResponseWire = message("pyralog.cluster.v1.InDoubtResponse", {
+  header: optional(1, responseHeaderWire),
+  /** The oldest of `count`. */
+  transactions: repeated(2, inDoubtTransactionWire),
+  count: uint32(3),
+});
 
 export const grantRequestWire = message("pyralog.cluster.v1.GrantRequest", {
   grant: embedded(1, accountGrantWire),

@@ -12,7 +12,12 @@ import {
   uint64,
   type MessageValue,
 } from "../wire/index.ts";
-import { chainHeightWire, changeGrantWire, skipBlocksRequestWire } from "./across.ts";
+import {
+  chainHeightWire,
+  changeGrantWire,
+  resolveRequestWire,
+  skipBlocksRequestWire,
+} from "./across.ts";
 import {
   authDisableRequestWire,
   authEnableRequestWire,
@@ -157,6 +162,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   chainHeight: optional(10010, chainHeightWire),
   changeGrant: optional(10011, changeGrantWire),
   skipBlocks: optional(10012, skipBlocksRequestWire),
+  resolveInDoubt: optional(10013, resolveRequestWire),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */
   decidedAt: safeUint64(10020),
 });

@@ -3,29 +3,36 @@
  * brings parts, which are judged here: after a yes their keys are held and their writes lie aside,
  * until a later height brings the outcome. Two-phase commit, with the chain as its coordinator.
  */
-import { bigEndian, equalBytes, fromBigEndian } from "@pyralog/chain/base";
+import { bigEndian, emptyBytes, equalBytes, fromBigEndian } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "../errors.ts";
 import type { Keyspace } from "../key-values.ts";
+import { storedRules } from "../log-entry.ts";
 import type { MachineStore } from "../machine-store.ts";
 import { touchedKeys } from "../touched-keys.ts";
 import { Backlog } from "./backlog.ts";
 import { carryOut, deleteName } from "./carry-out.ts";
 import { Grants } from "./grants.ts";
 import { Holds } from "./holds.ts";
+import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import { judgePart, keysIn } from "./judge-part.ts";
-import { preparedPartWire, type PreparedPart } from "./prepared-part.ts";
+import { decision, preparedPartWire, type PreparedPart } from "./prepared-part.ts";
 import { heldRanges, writtenRanges } from "./written-ranges.ts";
 
 const heightName = "across/height";
+const clusterName = "across/cluster";
 const partPrefix = "across/part/";
 const numberBytes = 8;
+/** For entries of earlier releases, and for parts whose reads are not sent to the chain. */
+const readsBytesDefault = 16_000;
 
 interface Parts {
   readonly store: MachineStore;
   readonly keyspace: Keyspace;
   /** Why the cluster takes no such write now, whoever asks. */
   readonly refusalOf: (request: etcd.InternalRaftRequest) => ClusterError | undefined;
+  /** Ends the revision of what was written so far, and tells the watches. */
+  readonly endRevision: () => void;
 }
 
 export class Across {
@@ -33,15 +40,18 @@ export class Across {
   readonly #store: MachineStore;
   readonly #keyspace: Keyspace;
   readonly #refusalOf: Parts["refusalOf"];
+  readonly #endRevision: Parts["endRevision"];
   readonly #holds = new Holds();
+  /** The locks of in-doubt transactions, which stop linearizable reads too. */
+  readonly #doubts = new Holds();
   readonly #backlog: Backlog;
-  /** In the order of the chain. */
   readonly #prepared = new Map<bigint, PreparedPart>();
 
-  constructor({ store, keyspace, refusalOf }: Parts) {
+  constructor({ store, keyspace, refusalOf, endRevision }: Parts) {
     this.#store = store;
     this.#keyspace = keyspace;
     this.#refusalOf = refusalOf;
+    this.#endRevision = endRevision;
     this.#backlog = new Backlog(store);
     this.grants = new Grants(store);
   }
@@ -50,9 +60,10 @@ export class Across {
   loaded(): void {
     this.#backlog.loaded();
     for (const [, encoded] of this.#store.scan(partPrefix)) {
-      const prepared = preparedPartWire.decode(encoded);
+      const prepared = preparedPartWire.decode(encoded, storedRules);
       this.#prepared.set(prepared.part.id, prepared);
       if (prepared.isYes) this.#hold(prepared.part);
+      this.#trackDoubt(prepared);
     }
   }
 
@@ -62,9 +73,46 @@ export class Across {
     return height === undefined ? undefined : fromBigEndian(height);
   }
 
-  /** Parts without an outcome. */
+  /** The operator address under which the cluster last followed the chain. */
+  get cluster(): Uint8Array | undefined {
+    return this.#store.get(clusterName);
+  }
+
+  /** Parts that are neither applied nor dropped. */
   waiting(): readonly PreparedPart[] {
     return [...this.#prepared.values()];
+  }
+
+  /** In the order of the chain. */
+  inDoubt(): readonly InDoubt[] {
+    if (this.#doubts.isEmpty && !this.maySkip) return [];
+    return this.waiting()
+      .flatMap((prepared) => this.#inDoubtOf(prepared) ?? [])
+      .toSorted((one, other) => Number(one.prepared.part.id - other.prepared.part.id));
+  }
+
+  #inDoubtOf(prepared: PreparedPart): InDoubt | undefined {
+    const isUnfollowed = this.maySkip && prepared.isYes;
+    const reason = doubtOf(prepared) ?? (isUnfollowed ? "unfollowed" : undefined);
+    return reason === undefined ? undefined : { prepared, reason };
+  }
+
+  /** An administrator's decision. A commit is applied after those that precede it on its keys. */
+  resolve({ id, resolution }: etcd.ResolveRequest): ClusterError | undefined {
+    const isCommitted = resolution === etcd.resolution.commit;
+    if (!isCommitted && resolution !== etcd.resolution.abort) {
+      return new ClusterError("RESOLUTION_INVALID");
+    }
+    const prepared = this.#prepared.get(id);
+    const doubt = prepared === undefined ? undefined : this.#inDoubtOf(prepared);
+    if (doubt === undefined) return new ClusterError("NOT_IN_DOUBT");
+    if (isCommitted && doubt.prepared.part.txn === undefined) {
+      return new ClusterError("WRITES_UNKNOWN");
+    }
+    if (!isCommitted && doubt.reason === "deferred") return new ClusterError("COMMIT_DEFERRED");
+    this.#end({ id, isCommitted });
+    this.#settle();
+    return undefined;
   }
 
   isHeld(key: string): boolean {
@@ -97,14 +145,21 @@ export class Across {
     return this.#backlog.concernsAll && this.height !== undefined;
   }
 
-  /** Whether a read or write has to wait until the cluster has caught up with the chain. */
+  /** Whether `checkFollowed` can refuse anything. */
+  get mayBlockReads(): boolean {
+    return !this.#backlog.isEmpty || !this.#doubts.isEmpty;
+  }
+
+  /** Refuses a read or write of keys that the chain may have changed without the cluster. */
   checkFollowed(request: Partial<etcd.InternalRaftRequest>): ClusterError | undefined {
-    if (this.#backlog.isEmpty) return undefined;
-    for (const range of touchedKeys(request)) {
-      if (this.#mayConcernAll || this.#holds.touches(range))
-        return new ClusterError("CHAIN_BEHIND");
+    if (!this.mayBlockReads) return undefined;
+    const ranges = [...touchedKeys(request)];
+    if (ranges.some((range) => this.#doubts.touches(range))) {
+      return new ClusterError("KEY_IN_DOUBT");
     }
-    return undefined;
+    const isBehind =
+      this.isBehind && ranges.some((range) => this.#mayConcernAll || this.#holds.touches(range));
+    return isBehind ? new ClusterError("CHAIN_BEHIND") : undefined;
   }
 
   /** Whether a write has to wait for an outcome, or for the cluster to know of it. */
@@ -120,16 +175,32 @@ export class Across {
   /** False for a height that is not above the last one: it has taken effect before. */
   apply(news: etcd.ChainHeight): boolean {
     const isNew = this.#applyNews(news);
+    for (const part of news.decrypted) this.#decrypted(part);
     if (news.isCurrent) this.#backlog.clear();
+    if (news.cluster.length > 0 && !equalBytes(news.cluster, this.cluster ?? emptyBytes)) {
+      this.#store.set(clusterName, news.cluster.slice());
+    }
+    this.#settle();
+    return isNew;
+  }
+
+  /** Does what waited for a lock: deferred commits, and the deletion of keys without a lease. */
+  #settle(): void {
+    for (const { part } of unblocked(this.inDoubt())) {
+      // They may write the same key, which one revision changes once.
+      this.#endRevision();
+      this.#finish({ id: part.id, isCommitted: true });
+    }
     for (const key of this.#keyspace.leases.keysLeft()) {
       if (!this.isHeld(key)) deleteName(this.#keyspace, key);
     }
-    return isNew;
   }
 
   #applyNews(news: etcd.ChainHeight): boolean {
     if (news.height <= (this.height ?? 0n)) return false;
     for (const answer of news.answers) this.#follow(answer);
+    for (const { id } of news.forgotten) this.#forget(id);
+    for (const part of news.missed) this.#miss(part);
     for (const outcome of news.outcomes) this.#end(outcome);
     // What ended in the height that brought it needs no answer.
     const ended = new Set(news.outcomes.map(({ id }) => id));
@@ -147,9 +218,48 @@ export class Across {
     this.#save({ ...prepared, isYes, isAnswered: true });
   }
 
-  #end({ id, isCommitted }: etcd.ChainOutcome): void {
+  /** A vote to abort decides the outcome; only after a vote to commit is it unknown. */
+  #forget(id: bigint): void {
+    const prepared = this.#prepared.get(id);
+    if (prepared?.decision !== decision.pending) return;
+    if (prepared.isYes) this.#save({ ...prepared, isAnswered: true, decision: decision.forgotten });
+    else this.#finish({ id, isCommitted: false });
+  }
+
+  #miss(part: etcd.ChainPart): void {
+    if (this.#prepared.has(part.id)) return;
+    this.#save({ ...no(""), part, isYes: true, isAnswered: true, decision: decision.missed });
+  }
+
+  #decrypted({ id, txn }: etcd.ChainPart): void {
+    const prepared = this.#prepared.get(id);
+    if (prepared === undefined || doubtOf(prepared) !== "unreadable") return;
+    const part = { ...prepared.part, txn, refusal: "", sealed: emptyBytes };
+    this.#holds.free(id);
+    this.#hold(part);
+    this.#save({ ...prepared, part });
+  }
+
+  #end(outcome: etcd.ChainOutcome): void {
+    const prepared = this.#prepared.get(outcome.id);
+    if (prepared === undefined) return;
+    if (outcome.isCommitted && prepared.decision === decision.missed) return;
+    if (!outcome.isCommitted || !this.#mustDefer(prepared)) return this.#finish(outcome);
+    // The vote may stand in a skipped block.
+    if (!prepared.isYes) this.#hold(prepared.part);
+    this.#save({ ...prepared, isYes: true, isAnswered: true, decision: decision.committed });
+  }
+
+  /** Whether a commit cannot be applied yet, or would overtake one that may precede it. */
+  #mustDefer({ part }: PreparedPart): boolean {
+    if (isEncrypted(part)) return true;
+    return !this.#doubts.isEmpty && lockedRanges(part).some((range) => this.#doubts.touches(range));
+  }
+
+  #finish({ id, isCommitted }: etcd.ChainOutcome): void {
     const prepared = this.#prepared.get(id);
     if (prepared === undefined) return;
+    this.#doubts.free(id);
     this.#holds.free(id);
     const { txn } = prepared.part;
     if (isCommitted && txn !== undefined) carryOut(this.#keyspace, txn);
@@ -161,7 +271,7 @@ export class Across {
     const isAnswered = part.bound !== etcd.boundAnswer.open;
     const found = isAnswered ? this.#bound(part) : this.#judge(part, height);
     if (found.isYes) this.#hold(part);
-    this.#save({ part, isAnswered, ...found });
+    this.#save({ part, isAnswered, decision: decision.pending, ...found });
   }
 
   /** The cluster has answered before, and has forgotten it: nothing is asked anew. */
@@ -176,6 +286,7 @@ export class Across {
     if (txn === undefined) return no(part.refusal);
     const isFull = this.#refusalOf({ ...etcd.internalRaftRequestWire.empty(), txn }) !== undefined;
     if (isFull) return no("space");
+    const limits = part.replyKey.length > 0 ? height.answerLimits : undefined;
     const judged = judgePart({
       txn,
       account,
@@ -183,6 +294,7 @@ export class Across {
       grants: this.grants,
       holds: this.#holds,
       keysLeft: height.accountKeysMax - this.#keysHeldBy(account),
+      readsBytesMax: limits?.readsBytesMax ?? readsBytesDefault,
     });
     if (judged.kind === "refused") return no(judged.error);
     if (deadline - height.height > height.deadlineHeightsMax) return no("deadline");
@@ -198,12 +310,20 @@ export class Across {
     return count;
   }
 
-  #hold({ id, txn }: etcd.ChainPart): void {
-    if (txn !== undefined) this.#holds.hold(id, heldRanges(txn));
+  #hold(part: etcd.ChainPart): void {
+    const ranges = lockedRanges(part);
+    if (part.txn !== undefined || ranges.length > 0) this.#holds.hold(part.id, ranges);
+  }
+
+  #trackDoubt(prepared: PreparedPart): void {
+    const { part } = prepared;
+    this.#doubts.free(part.id);
+    if (doubtOf(prepared) !== undefined) this.#doubts.hold(part.id, lockedRanges(part));
   }
 
   #save(prepared: PreparedPart): void {
     this.#prepared.set(prepared.part.id, prepared);
+    this.#trackDoubt(prepared);
     this.#store.set(nameOf(prepared.part.id), preparedPartWire.encode(prepared));
   }
 }

@@ -16,9 +16,6 @@ import type { Grants } from "./grants.ts";
 import type { Holds } from "./holds.ts";
 import { heldRanges, readRanges } from "./written-ranges.ts";
 
-/** Bytes of what one part reads: an answer travels through the chain. */
-const readsBytesMax = 16_000;
-
 /**
  * Why a cluster says no. The chain shows it to everybody, so it names no keys.
  * - `unreadable`: the part was not sealed for this cluster, by this sender, or for another chain.
@@ -54,6 +51,8 @@ export interface Judged {
   readonly holds: Holds;
   /** How many more keys the account may hold. */
   readonly keysLeft: number;
+  /** Of what the part reads: an answer travels through the chain. */
+  readonly readsBytesMax: number;
 }
 
 /** What it reads, as it is before the transaction; or why not. */
@@ -101,7 +100,8 @@ function checkGrants({ txn, account, grants, keyspace }: Judged): ClusterError |
 }
 
 /** One response for each operation; those of writes are empty. */
-function readPart({ txn, keyspace }: Judged): Result<etcd.TxnResponse, PartRefusal> {
+function readPart(judged: Judged): Result<etcd.TxnResponse, PartRefusal> {
+  const { txn, keyspace, readsBytesMax } = judged;
   const empty = etcd.responseOpWire.empty();
   const responses: etcd.ResponseOp[] = [];
   for (const { requestRange, requestPut } of txn.success) {

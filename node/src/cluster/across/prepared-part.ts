@@ -2,6 +2,7 @@
 import {
   bool,
   embedded,
+  enumeration,
   etcd,
   message,
   optional,
@@ -9,6 +10,9 @@ import {
   uint32,
   type MessageValue,
 } from "@pyralog/chain/codec";
+
+/** What is known of the outcome of a part that is still kept. */
+export const decision = { pending: 0, committed: 1, forgotten: 2, missed: 3 } as const;
 
 export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   /** Whole, also after a no: the chain may have got another answer from this cluster before. */
@@ -21,5 +25,7 @@ export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   keysHeld: uint32(5),
   /** Whether the chain has the cluster's answer. */
   isAnswered: bool(6),
+  /** A `decision`. */
+  decision: enumeration(7),
 });
 export type PreparedPart = MessageValue<typeof preparedPartWire>;

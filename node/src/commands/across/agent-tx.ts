@@ -17,6 +17,8 @@ export interface AgentTx {
   readonly fee: Coins;
   readonly gasLimit: bigint;
   readonly sequence: bigint;
+  /** After this height no block takes the transaction, so it costs nothing. */
+  readonly timeoutHeight: bigint;
 }
 
 export interface AgentSigner {
@@ -42,7 +44,7 @@ export function simulatedTx(tx: AgentTx, key: AgentKey["account"]): Uint8Array {
 }
 
 function unsigned(
-  { message, fee, gasLimit, sequence }: AgentTx,
+  { message, fee, gasLimit, sequence, timeoutHeight }: AgentTx,
   { key, mode }: { readonly key: AgentKey["account"]; readonly mode: number },
 ): { readonly bodyBytes: Uint8Array; readonly authInfoBytes: Uint8Array } {
   const publicKey = {
@@ -51,7 +53,7 @@ function unsigned(
   };
   const amount = fee.map((coin) => ({ denom: coin.denom, amount: coin.amount.toString() }));
   return {
-    bodyBytes: txBodyWire.encode({ ...txBodyWire.empty(), messages: [message] }),
+    bodyBytes: txBodyWire.encode({ ...txBodyWire.empty(), messages: [message], timeoutHeight }),
     authInfoBytes: authInfoWire.encode({
       signerInfos: [{ publicKey, modeInfo: { single: { mode }, multi: undefined }, sequence }],
       fee: { amount, gasLimit, payer: "", granter: "" },

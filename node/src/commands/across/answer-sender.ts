@@ -1,32 +1,42 @@
 /**
  * Gives a cluster's answers to the chain, as transactions of its agent through the node's own pool.
- * What gets lost is given again by whoever asked for it: here nothing is remembered.
+ * What gets lost is given again by whoever asked for it.
  */
-import { ok, type Result } from "@pyralog/chain/base";
+import { emptyBytes, equalBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import {
   authQueryWires,
   baseAccountWire,
   nodeServiceWires,
   txServiceWires,
 } from "@pyralog/chain/codec";
-import { bech32FromBytes, type Crypto } from "@pyralog/chain/crypto";
+import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
 import { gasPricesFromText, requiredFees, type Coins } from "@pyralog/chain/execution";
 import { acrossWires } from "@pyralog/chain/modules";
-import type { AgentKey } from "#config";
+import { membershipWires } from "@pyralog/governance/membership";
+import type { AgentKeys } from "#config";
 import type { Node } from "#drivers";
 import type { Log } from "#ports";
 import { signedTx, simulatedTx, type AgentTx } from "./agent-tx.ts";
+import { batchesOf, type DueAnswer } from "./answer-batches.ts";
 import type { AskApplication } from "./ask-application.ts";
+import { askParams } from "./recall.ts";
 
 export interface SenderParts {
   readonly ask: AskApplication;
-  readonly mempool: Pick<Node["mempool"], "submit">;
-  readonly key: AgentKey["account"];
+  readonly mempool: Pick<Node["mempool"], "submit"> & {
+    readonly pool: Pick<Node["mempool"]["pool"], "has">;
+  };
+  /** The current keys and the retired ones: the registry says which account answers. */
+  readonly keys: readonly AgentKeys[];
+  readonly operator: string;
   readonly chainId: string;
-  /** Of the chain's addresses. */
-  readonly prefix: string;
   readonly crypto: Crypto;
   readonly log: Log;
+}
+
+interface Agent extends Account {
+  readonly address: string;
+  readonly key: AgentKeys["account"];
 }
 
 interface Account {
@@ -36,9 +46,13 @@ interface Account {
 
 /** A block uses a little more or less gas than was simulated: 1.4 times that is allowed. */
 const [gasNumerator, gasDenominator] = [14n, 10n];
+/** The chain has the answers already, or their deadline has passed. */
+const isLate = /nobody waits for it|timeout height/;
 
 export class AnswerSender {
   readonly #parts: SenderParts;
+  /** By transaction: the hash of its answer that waits in the mempool. */
+  readonly #pooled = new Map<bigint, Uint8Array>();
   #last: Promise<void> = Promise.resolve();
 
   constructor(parts: SenderParts) {
@@ -46,38 +60,71 @@ export class AnswerSender {
   }
 
   /** One message after the other, each with the next sequence. */
-  send(operator: string, answers: readonly acrossWires.AnswerMessage[]): Promise<void> {
-    this.#last = this.#last.then(() => this.#send(operator, answers));
+  send(answers: readonly DueAnswer[]): Promise<void> {
+    this.#last = this.#last.then(() => this.#sendAll(answers));
     return this.#last;
   }
 
-  async #send(operator: string, answers: readonly acrossWires.AnswerMessage[]): Promise<void> {
-    const { key, prefix, log } = this.#parts;
-    const agent = bech32FromBytes({ prefix, bytes: key.address });
-    const account = await this.#account(agent);
-    if (account === undefined) {
-      const remedy = `pay something to ${agent}`;
-      log.write("error", "the cluster's agent cannot answer: it has no account", { remedy });
-      return;
+  async #sendAll(answers: readonly DueAnswer[]): Promise<void> {
+    const { ask, mempool, log } = this.#parts;
+    // A second copy of an answer would fail in its block, and its fee would not be refunded.
+    for (const [id, hash] of this.#pooled) if (!mempool.pool.has(hash)) this.#pooled.delete(id);
+    const unsent = answers.filter(({ id }) => !this.#pooled.has(id));
+    const agent = unsent.length === 0 ? undefined : await this.#agent();
+    if (agent === undefined) return;
+    const params = await askParams(ask);
+    if (params.kind === "refused") {
+      return log.write("warn", "an answer was not taken", { reason: params.error });
     }
-    const value = acrossWires.answersWire.encode({ agent, operator, answers });
+    for (const batch of batchesOf(unsent, params.value)) await this.#send(batch, agent);
+  }
+
+  /** Logs why the cluster cannot answer. */
+  async #agent(): Promise<Agent | undefined> {
+    const { ask, keys, operator, log } = this.#parts;
+    const found = await ask({
+      path: "/pyralog.membership.v1.Query/Cluster",
+      wires: membershipWires.queryWires.Cluster,
+      request: { operator },
+    });
+    const address = found.kind === "ok" ? found.value.cluster.agent : "";
+    const named = address === "" ? emptyBytes : bytesFromBech32(address).bytes;
+    const key = keys.find(({ account }) => equalBytes(account.address, named))?.account;
+    if (key === undefined) {
+      const remedy = "give every member the current config/agent_key.json, and restart it";
+      const facts = { agent: address, remedy };
+      log.write("error", "the cluster cannot answer: the registry names another agent", facts);
+      return undefined;
+    }
+    const account = await this.#account(address);
+    if (account !== undefined) return { ...account, address, key };
+    const remedy = `pay something to ${address}`;
+    log.write("error", "the cluster's agent cannot answer: it has no account", { remedy });
+    return undefined;
+  }
+
+  async #send(answers: readonly DueAnswer[], agent: Agent): Promise<void> {
+    const { operator, log } = this.#parts;
+    const value = acrossWires.answersWire.encode({ agent: agent.address, operator, answers });
     const message = { typeUrl: `/${acrossWires.answersWire.name}`, value };
-    const { sequence } = account;
-    const fees = await this.#feesOf(1n);
-    const gas = await this.#gasOf({ message, sequence, gasLimit: 0n, fee: fees });
+    const timeoutHeight = answers.reduce((last, { deadline }) => max(last, deadline), 0n);
+    const tx = { message, sequence: agent.sequence, timeoutHeight };
+    const gas = await this.#gasOf({ ...tx, gasLimit: 0n, fee: await this.#feesOf(1n) }, agent);
     if (gas.kind === "refused") {
-      // Most often the chain has all of them already.
-      log.write("info", "an answer was not needed, or not possible", { reason: gas.error });
+      const facts = { reason: gas.error };
+      if (isLate.test(gas.error)) log.write("info", "an answer was not needed any more", facts);
+      else log.write("error", "the cluster's agent cannot answer", facts);
       return;
     }
     const gasLimit = (gas.value * gasNumerator) / gasDenominator;
-    const priced = { message, sequence, gasLimit, fee: await this.#feesOf(gasLimit) };
-    const refusal = await this.#submit(priced, account);
+    const priced = { ...tx, gasLimit, fee: await this.#feesOf(gasLimit) };
+    const first = await this.#submit(priced, agent);
     // Another answer of this agent is still on its way into a block.
-    const next = refusal === undefined ? undefined : expectedIn(refusal);
+    const next = first.kind === "ok" ? undefined : expectedIn(first.error);
     const last =
-      next === undefined ? refusal : await this.#submit({ ...priced, sequence: next }, account);
-    if (last !== undefined) log.write("warn", "an answer was not taken", { reason: last });
+      next === undefined ? first : await this.#submit({ ...priced, sequence: next }, agent);
+    if (last.kind === "ok") for (const { id } of answers) this.#pooled.set(id, last.value);
+    else log.write("warn", "an answer was not taken", { reason: last.error });
   }
 
   async #account(address: string): Promise<Account | undefined> {
@@ -91,11 +138,11 @@ export class AnswerSender {
   }
 
   /** Taking a fee costs gas as well, so a simulation takes one. */
-  async #gasOf(tx: AgentTx): Promise<Result<bigint, string>> {
+  async #gasOf(tx: AgentTx, { key }: Agent): Promise<Result<bigint, string>> {
     const simulated = await this.#parts.ask({
       path: "/cosmos.tx.v1beta1.Service/Simulate",
       wires: txServiceWires.Simulate,
-      request: { tx: new Uint8Array(0), txBytes: simulatedTx(tx, this.#parts.key) },
+      request: { tx: new Uint8Array(0), txBytes: simulatedTx(tx, key) },
     });
     return simulated.kind === "refused" ? simulated : ok(simulated.value.gasInfo?.gasUsed ?? 0n);
   }
@@ -111,14 +158,17 @@ export class AnswerSender {
     return requiredFees(gasPricesFromText(prices), gas).slice(0, 1);
   }
 
-  /** Why it was refused. */
-  async #submit(tx: AgentTx, { accountNumber }: Account): Promise<string | undefined> {
-    const { outcome } = await this.#parts.mempool.submit(
-      signedTx(tx, { ...this.#parts, accountNumber }),
-    );
-    if (outcome.kind === "refused") return outcome.error.code;
-    return outcome.value.code === 0 ? undefined : outcome.value.log;
+  /** Its hash, or why it was refused. */
+  async #submit(tx: AgentTx, agent: Agent): Promise<Result<Uint8Array, string>> {
+    const signed = signedTx(tx, { ...this.#parts, ...agent });
+    const { hash, outcome } = await this.#parts.mempool.submit(signed);
+    if (outcome.kind === "refused") return refused(outcome.error.code);
+    return outcome.value.code === 0 ? ok(hash) : refused(outcome.value.log);
   }
+}
+
+function max(one: bigint, other: bigint): bigint {
+  return one > other ? one : other;
 }
 
 /** `account sequence mismatch, expected 5, got 4` → 5 */

@@ -28,3 +28,8 @@ export function createAsking(parts: {
     return code === 0 ? ok(wires.response.decode(value)) : refused(log);
   };
 }
+
+/** Whether a refusal says that the state has no such record, as opposed to a query that failed. */
+export function isNotFound(refusal: string): boolean {
+  return refusal.includes("code = NotFound");
+}

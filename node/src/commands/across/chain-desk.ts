@@ -1,21 +1,21 @@
 /**
  * The chain's side of a cluster in its thread: tells it of each final height, reads to it what old
  * and new ones said, and takes its answers. The cluster begins to take part when the registry on
- * the chain names the agent of this node.
+ * the chain names the agent of this node, with its current key or a retired one.
  */
 import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
-import { equalBytes } from "@pyralog/chain/base";
 import type { Application } from "@pyralog/chain/abci";
-import type { etcd } from "@pyralog/chain/codec";
-import { acrossWires } from "@pyralog/chain/modules";
-import { membershipWires } from "@pyralog/governance/membership";
-import type { AgentKey } from "#config";
+import type { AgentKey, AgentKeys } from "#config";
 import type { Node } from "#drivers";
+import type { Gap, HeightsRead, Recalled } from "#federation";
 import type { Clock, Log, Timers } from "#ports";
 import type { ChainCall, ChainNewsAsked } from "../cluster/thread-messages.ts";
 import { AnswerSender } from "./answer-sender.ts";
 import { createAsking, type AskApplication } from "./ask-application.ts";
 import { ChainNews } from "./chain-news.ts";
+import type { AcrossStatus } from "./doubt-watch.ts";
+import { findOperator } from "./find-operator.ts";
+import { askParams, recall } from "./recall.ts";
 
 export interface DeskParts {
   readonly node: Node;
@@ -32,7 +32,6 @@ export interface DeskParts {
 
 /** How often the registry is asked until it names the agent. */
 const heightsPerLook = 10n;
-const clustersMax = 1000n;
 /** Nanoseconds: some blocks. */
 const longAgo = 10_000_000_000n;
 
@@ -40,19 +39,24 @@ export class ChainDesk {
   readonly #parts: DeskParts;
   readonly #ask: AskApplication;
   readonly #news: ChainNews;
-  #operator: string | undefined;
+  readonly #keys: readonly AgentKeys[];
+  #status: AcrossStatus | undefined;
+  #operator = "";
   #sender: AnswerSender | undefined;
   #isLooking = false;
+  /** What the log said last about the registry. */
+  #complaint = "";
 
   constructor(parts: DeskParts) {
     this.#parts = parts;
     this.#ask = createAsking(parts);
     this.#news = new ChainNews(parts);
+    this.#keys = [parts.agentKey, ...parts.agentKey.retired];
   }
 
-  /** The X25519 secret, for what others seal for the cluster. */
-  get encryptionKey(): Uint8Array {
-    return this.#parts.agentKey.encryption.secretKey;
+  /** The X25519 secrets, the current one first. */
+  get encryptionKeys(): readonly Uint8Array[] {
+    return this.#keys.map(({ encryption }) => encryption.secretKey);
   }
 
   /** Returns the way to end it. */
@@ -64,23 +68,27 @@ export class ChainDesk {
       // Whoever is told of a height takes it for the newest.
       if (this.#isLongAgo(event.block.header.time)) return;
       const { height } = event;
-      if (this.#operator !== undefined) return tell({ kind: "height", height });
+      if (this.#operator !== "") return tell({ kind: "height", height });
       if (looked !== undefined && height - looked < heightsPerLook) return;
       looked = height;
       void this.#look(tell);
     });
   }
 
-  /** The cluster's thread wants something. */
+  /** The cluster's thread wants something, or reports. */
   async hear(asked: ChainNewsAsked, tell: (call: ChainCall) => void): Promise<void> {
-    if (asked.kind === "read") {
-      const heights = await this.#news.read(asked.from);
-      tell({ kind: "heights", number: asked.number, heights });
-    } else if (asked.kind === "recall") {
-      const found = await Promise.all(asked.ids.map((id) => this.#outcomeOf(id)));
-      tell({ kind: "outcomes", number: asked.number, outcomes: found.flat() });
-    } else if (this.#operator !== undefined) {
-      await this.#sender?.send(this.#operator, asked.answers);
+    switch (asked.kind) {
+      case "read":
+        tell({ kind: "heights", number: asked.number, heights: await this.#read(asked.from) });
+        return;
+      case "recall":
+        tell({ kind: "recalled", number: asked.number, recalled: await this.#recall(asked.gap) });
+        return;
+      case "answer":
+        await this.#sender?.send(asked.answers);
+        return;
+      case "status":
+        this.#status = asked.status;
     }
   }
 
@@ -90,73 +98,69 @@ export class ChainDesk {
     return node.sync.catchingUp && clock.now() - time > longAgo;
   }
 
-  /** Nothing while it waits. What the chain has forgotten ended long ago: it counts as aborted. */
-  async #outcomeOf(id: bigint): Promise<readonly etcd.ChainOutcome[]> {
-    const found = await this.#ask({
-      path: "/pyralog.across.v1.Query/Transaction",
-      wires: acrossWires.queryWires.Transaction,
-      request: { id },
-    });
-    const { waiting, committed } = acrossWires.outcome;
-    const decided = found.kind === "ok" ? found.value.transaction.outcome : undefined;
-    return decided === waiting ? [] : [{ id, isCommitted: decided === committed }];
+  async #read(from: bigint): Promise<HeightsRead> {
+    const heights = await this.#news.read(from);
+    if (heights.news.every(({ submitted }) => submitted.length === 0)) return heights;
+    const params = await askParams(this.#ask);
+    return params.kind === "ok"
+      ? { ...heights, sealedReadsBytesMax: params.value.readsBytesMax }
+      : heights;
+  }
+
+  async #recall(gap: Gap): Promise<Recalled | undefined> {
+    const { node, log } = this.#parts;
+    const height = (): bigint => node.index.height;
+    const recalled = await recall(gap, { ask: this.#ask, operator: this.#operator, height });
+    if (recalled.kind === "ok") return recalled.value;
+    const facts = { reason: recalled.error };
+    log.write("warn", "cross-cluster outcomes cannot be queried: trying again", facts);
+    return undefined;
   }
 
   async #look(tell: (call: ChainCall) => void): Promise<void> {
     if (this.#isLooking) return;
+    const { node, log, operator: configured } = this.#parts;
     this.#isLooking = true;
-    const operators = await this.#operators();
-    this.#isLooking = false;
-    const [operator, ...others] = operators;
-    if (operator === undefined) return;
-    const { log } = this.#parts;
-    if (others.length > 0) {
-      log.write("error", "several clusters name this node's agent: it answers for none", {
-        operators: operators.join(" "),
-        remedy: "write your cluster's as cluster.operator into config.toml",
-      });
-      return;
-    }
-    const { prefix, bytes: cluster } = bytesFromBech32(operator);
-    this.#operator = operator;
-    this.#sender = new AnswerSender({
-      ...this.#parts,
+    const found = await findOperator({
       ask: this.#ask,
-      mempool: this.#parts.node.mempool,
-      key: this.#parts.agentKey.account,
-      prefix: prefix.replace(/valoper$/, ""),
+      keys: this.#keys,
+      configured,
+      remembered: this.#status?.cluster,
+      validatorKey: node.publicKey.bytes,
     });
+    this.#isLooking = false;
+    if (found.kind === "refused") return this.#complain(found.error.naming);
+    const { operator, others } = found.value;
+    if (others.length > 0) {
+      const facts = { operator, others: others.slice(0, 16).join(" ") };
+      log.write("warn", "other clusters name this node's agent too: they are ignored", facts);
+    }
+    this.#operator = operator;
+    const { mempool } = node;
+    const sending = { ask: this.#ask, mempool, keys: this.#keys, operator };
+    this.#sender = new AnswerSender({ ...this.#parts, ...sending });
     log.write("info", "the cluster takes part in transactions across clusters", { operator });
-    tell({ kind: "follow", cluster });
-    tell({ kind: "height", height: this.#parts.node.index.height });
+    tell({ kind: "follow", cluster: bytesFromBech32(operator).bytes });
+    tell({ kind: "height", height: node.index.height });
   }
 
-  /** Those whose agent has the keys of this node: anybody can name it. */
-  async #operators(): Promise<readonly string[]> {
-    const { account, encryption } = this.#parts.agentKey;
-    const found = await this.#ask({
-      path: "/pyralog.membership.v1.Query/Clusters",
-      wires: membershipWires.queryWires.Clusters,
-      request: {
-        status: 0,
-        pagination: {
-          key: new Uint8Array(0),
-          offset: 0n,
-          limit: clustersMax,
-          countTotal: false,
-          reverse: false,
-        },
-      },
-    });
-    const clusters = found.kind === "ok" ? found.value.clusters : [];
-    return clusters
-      .filter(
-        ({ operator, agent, encryptionKey }) =>
-          (this.#parts.operator === "" || operator === this.#parts.operator) &&
-          equalBytes(encryptionKey, encryption.publicKey) &&
-          agent !== "" &&
-          equalBytes(bytesFromBech32(agent).bytes, account.address),
-      )
-      .map(({ operator }) => operator);
+  /** Says nothing of a cluster that has never taken part and is not asked to. */
+  #complain(naming: readonly string[]): void {
+    const { log } = this.#parts;
+    const operators = naming.slice(0, 16).join(" ");
+    const hasTakenPart = this.#status?.cluster !== undefined || this.#status?.isBehind === true;
+    const complaint = operators === "" && hasTakenPart ? "unnamed" : operators;
+    if (complaint === this.#complaint) return;
+    this.#complaint = complaint;
+    if (operators !== "") {
+      log.write("error", "no cluster that names this node's agent is known to be its own", {
+        operators,
+        remedy: "write your cluster's operator as cluster.operator into config.toml",
+      });
+    } else if (hasTakenPart) {
+      log.write("error", "the cluster cannot follow the chain: no cluster names its agent", {
+        remedy: "restore config/agent_key.json, or name this agent with `pyralog cluster agent`",
+      });
+    }
   }
 }

@@ -45,6 +45,8 @@ export class ChainNews {
     for (; height < start + heightsAtOnce && height <= this.#node.index.height; height++) {
       const known = this.#recent.has(height);
       const found = known ? this.#recent.get(height) : await this.#load(height);
+      // A height that cannot be loaded is reported as pruned, not asked for again and again.
+      if (found === "gone" && height === start) return { base: start + 1n, through: start, news };
       if (found === "gone") break;
       if (found !== undefined) news.push(found);
     }

@@ -64,7 +64,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const member = await createMember(order, { ...world, table, links });
   await member.start();
   const { crypto } = await loadCrypto();
-  const chain = new ThreadChain({ order, member, crypto, tell });
+  const chain = new ThreadChain({ order, member, crypto, log, tell });
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
   const server = createEtcdServer({ backend: member, host, port, ...tls, log });

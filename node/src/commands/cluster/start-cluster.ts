@@ -2,6 +2,7 @@
 import { Worker } from "node:worker_threads";
 import { textFromTcpAddress, type NodeSetup } from "#config";
 import type { ChainDesk } from "../across/chain-desk.ts";
+import type { InDoubtCount } from "../across/in-doubt-count.ts";
 import type { LinkControl, LogOptions } from "#io";
 import {
   errorFromPortable,
@@ -21,6 +22,7 @@ export function startCluster(parts: {
   readonly links: LinkControl;
   /** None where the cluster takes no part in transactions across clusters. */
   readonly chain: ChainDesk | undefined;
+  readonly inDoubt: InDoubtCount;
   /** What the thread runs, if not the usual. */
   readonly entry?: URL | undefined;
   /** It was running and cannot go on. */
@@ -31,11 +33,12 @@ export function startCluster(parts: {
     config: config.cluster,
     etcd,
     chainId: genesis.chainId,
+    initialHeight: genesis.initialHeight,
     moniker: config.general.moniker,
     address: textFromTcpAddress(config.p2p.external ?? config.p2p.listen),
     directory: `${config.paths.data}/cluster`,
     secretKey: nodeKey.secretKey,
-    encryptionKey: parts.chain?.encryptionKey ?? new Uint8Array(0),
+    encryptionKeys: parts.chain?.encryptionKeys ?? [],
     log: parts.log,
     links: parts.links.conditions,
   };
@@ -60,6 +63,7 @@ export function startCluster(parts: {
     thread.on("error", fail);
     thread.on("message", (news: ClusterNews) => {
       if (news.kind === "failed") return fail(errorFromPortable(news.error));
+      if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);
       thread.once("exit", () => unfollow?.());

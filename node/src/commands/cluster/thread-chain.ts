@@ -1,30 +1,43 @@
 /** The chain as the cluster's thread knows it: through messages to and from the node. */
 import { CryptoError, type Crypto } from "@pyralog/chain/crypto";
 import { emptyBytes } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
-import { openPart, sealReads, type acrossWires } from "@pyralog/chain/modules";
+import { openPart, sealReads } from "@pyralog/chain/modules";
 import { createAddress, type Address } from "@pyralog/chain/types";
 import type { PreparedPart } from "#cluster";
 import type { ClusterMember } from "#drivers";
-import type { HeightsRead } from "#federation";
-import { systemEntropy } from "#io";
+import type { HeightsRead, OpenedPart, Recalled, SubmittedPart } from "#federation";
+import { systemEntropy, systemTimers } from "#io";
+import type { Log } from "#ports";
+import type { DueAnswer } from "../across/answer-batches.ts";
+import { DoubtWatch } from "../across/doubt-watch.ts";
 import type { ChainCall, ChainNewsAsked, ClusterOrder } from "./thread-messages.ts";
 
 interface Parts {
   readonly order: ClusterOrder;
   readonly member: ClusterMember;
   readonly crypto: Crypto;
+  readonly log: Log;
   readonly tell: (asked: ChainNewsAsked) => void;
 }
+
+const reportEveryMs = 500;
 
 export class ThreadChain {
   readonly #parts: Parts;
   readonly #reads = new Map<number, (heights: HeightsRead) => void>();
-  readonly #recalls = new Map<number, (outcomes: readonly etcd.ChainOutcome[]) => void>();
+  readonly #recalls = new Map<number, (recalled: Recalled | undefined) => void>();
   #count = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+    this.#report(new DoubtWatch(parts.log));
+  }
+
+  /** Goes on until the thread ends. */
+  #report(watch: DoubtWatch): void {
+    const { member, tell } = this.#parts;
+    tell({ kind: "status", status: watch.look(member.machine.across) });
+    systemTimers.after(reportEveryMs, () => this.#report(watch));
   }
 
   hear(call: ChainCall): void {
@@ -40,41 +53,51 @@ export class ThreadChain {
         this.#reads.get(call.number)?.(call.heights);
         this.#reads.delete(call.number);
         return;
-      case "outcomes":
-        this.#recalls.get(call.number)?.(call.outcomes);
+      case "recalled":
+        this.#recalls.get(call.number)?.(call.recalled);
         this.#recalls.delete(call.number);
     }
   }
 
   #follow(cluster: Address): void {
-    const { member, order, crypto, tell } = this.#parts;
-    const { chainId, encryptionKey: secretKey } = order;
+    const { member, order, tell } = this.#parts;
     const { deadlineHeightsMax, accountKeysMax } = order.config;
     member.follow({
       cluster,
       limits: { deadlineHeightsMax: BigInt(deadlineHeightsMax), accountKeysMax },
-      open: ({ sender, sealed }) =>
-        openPart({ crypto, secretKey, sealed, chainId, sender: createAddress(sender), cluster }),
+      initialHeight: order.initialHeight,
+      open: (part) => this.#open(part, cluster),
       read: (from) =>
         new Promise((resolve) => {
           const number = ++this.#count;
           this.#reads.set(number, resolve);
           tell({ kind: "read", number, from });
         }),
-      outcomesOf: (ids) =>
+      recall: (gap) =>
         new Promise((resolve) => {
           const number = ++this.#count;
           this.#recalls.set(number, resolve);
-          tell({ kind: "recall", number, ids });
+          tell({ kind: "recall", number, gap });
         }),
       answer: (parts) =>
         tell({ kind: "answer", answers: parts.map((part) => this.#answerTo(part, cluster)) }),
     });
   }
 
-  #answerTo(prepared: PreparedPart, cluster: Address): acrossWires.AnswerMessage {
+  #open(part: Pick<SubmittedPart, "sender" | "sealed">, cluster: Address): OpenedPart | undefined {
+    const { crypto, order } = this.#parts;
+    const place = { chainId: order.chainId, sender: createAddress(part.sender), cluster };
+    for (const secretKey of order.encryptionKeys) {
+      const opened = openPart({ ...place, crypto, secretKey, sealed: part.sealed });
+      if (opened !== undefined) return opened;
+    }
+    return undefined;
+  }
+
+  #answerTo(prepared: PreparedPart, cluster: Address): DueAnswer {
     const { part, isYes, reason } = prepared;
-    return { id: part.id, isYes, reason, sealedReads: this.#sealed(prepared, cluster) };
+    const { id, deadline } = part;
+    return { id, deadline, isYes, reason, sealedReads: this.#sealed(prepared, cluster) };
   }
 
   /** Nothing where nobody wants it, or where the key is none. */

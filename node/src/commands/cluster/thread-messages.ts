@@ -1,18 +1,20 @@
 /** What a node and the thread of its cluster say to each other. Everything is copied on the way. */
 import { ChainError, type Facts } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
-import type { acrossWires } from "@pyralog/chain/modules";
 import type { ClusterConfig, EtcdAccess } from "#config";
 import { EtcdError, type EtcdErrorCode } from "#etcd";
-import type { HeightsRead } from "#federation";
+import type { Gap, HeightsRead, Recalled } from "#federation";
 import type { LinkConditions, LogOptions } from "#io";
 import { PortError, type PortErrorCode } from "#ports";
+import type { DueAnswer } from "../across/answer-batches.ts";
+import type { AcrossStatus } from "../across/doubt-watch.ts";
 
 export interface ClusterOrder {
   readonly config: ClusterConfig;
   /** Of an etcd elsewhere, if one keeps the data. */
   readonly etcd: EtcdAccess | undefined;
   readonly chainId: string;
+  /** The height of the chain's first block. */
+  readonly initialHeight: bigint;
   readonly moniker: string;
   /** Where the chain's other nodes meet this one. */
   readonly address: string;
@@ -20,8 +22,8 @@ export interface ClusterOrder {
   readonly directory: string;
   /** The ed25519 seed of the node key. */
   readonly secretKey: Uint8Array;
-  /** The X25519 secret of the cluster's agent; empty where it has none. */
-  readonly encryptionKey: Uint8Array;
+  /** The X25519 secrets of the cluster's agent, retired ones too; none without an agent. */
+  readonly encryptionKeys: readonly Uint8Array[];
   readonly log: LogOptions;
   readonly links: LinkConditions;
 }
@@ -39,9 +41,9 @@ export type ChainCall =
   | { readonly kind: "height"; readonly height: bigint }
   | { readonly kind: "heights"; readonly number: number; readonly heights: HeightsRead }
   | {
-      readonly kind: "outcomes";
+      readonly kind: "recalled";
       readonly number: number;
-      readonly outcomes: readonly etcd.ChainOutcome[];
+      readonly recalled: Recalled | undefined;
     };
 
 export type ClusterNews =
@@ -49,11 +51,12 @@ export type ClusterNews =
   | { readonly kind: "failed"; readonly error: PortableError }
   | ChainNewsAsked;
 
-/** What it wants of the chain. */
+/** What it wants of the chain, and what it reports about following it. */
 export type ChainNewsAsked =
   | { readonly kind: "read"; readonly number: number; readonly from: bigint }
-  | { readonly kind: "recall"; readonly number: number; readonly ids: readonly bigint[] }
-  | { readonly kind: "answer"; readonly answers: readonly acrossWires.AnswerMessage[] };
+  | { readonly kind: "recall"; readonly number: number; readonly gap: Gap }
+  | { readonly kind: "answer"; readonly answers: readonly DueAnswer[] }
+  | { readonly kind: "status"; readonly status: AcrossStatus };
 
 /** An error keeps its class only within a thread. */
 export interface PortableError {

@@ -2,14 +2,15 @@
  * Takes what the chain decides into the cluster's log, and the cluster's answers back, while this
  * member leads. `Federation` says what comes next; here it is done.
  */
-import type { etcd } from "@pyralog/chain/codec";
 import type { PreparedPart } from "#cluster";
 import {
   Federation,
   type FederationEffect,
   type FederationInput,
   type FederationOptions,
+  type Gap,
   type HeightsRead,
+  type Recalled,
 } from "#federation";
 import type { Log } from "#ports";
 import type { Group } from "./group.ts";
@@ -19,8 +20,8 @@ import type { SavedState } from "./saved-state.ts";
 export interface ChainLink extends Omit<FederationOptions, "state"> {
   /** What heights from this one on say: of some, or of all up to the newest. */
   readonly read: (from: bigint) => Promise<HeightsRead>;
-  /** Those of them that the chain has decided, as its state still says without the blocks. */
-  readonly outcomesOf: (ids: readonly bigint[]) => Promise<readonly etcd.ChainOutcome[]>;
+  /** Resolves with undefined where the chain's state cannot be queried. */
+  readonly recall: (gap: Gap) => Promise<Recalled | undefined>;
   /** Gives the answers to the chain. They may get lost. */
   readonly answer: (parts: readonly PreparedPart[]) => void;
 }
@@ -96,10 +97,17 @@ export class ChainFollower {
         chain.answer(effect.parts);
         return;
       case "recall": {
-        const { through, ids } = effect;
-        const outcomes = await chain.outcomesOf(ids);
-        log.write("warn", "the cluster goes on without old blocks", { through });
-        this.#step(federation, { kind: "recalled", through, outcomes });
+        const { gap } = effect;
+        this.#step(federation, { kind: "recalled", gap, recalled: await chain.recall(gap) });
+        return;
+      }
+      case "skipped": {
+        const { from, to, missed, isComplete } = effect;
+        const level = isComplete && missed === 0 ? "info" : "warn";
+        const message = isComplete
+          ? "the cluster goes on without old blocks"
+          : "the cluster goes on without old blocks: what it voted for in them is partly unknown";
+        log.write(level, message, { from, to, through: to, missed });
         return;
       }
       case "missing":
@@ -107,7 +115,7 @@ export class ChainFollower {
           from: effect.from,
           to: effect.to,
           remedy:
-            "start this cluster on a node that still has them, " +
+            "start this cluster on a node that still has them, restore a later backup, " +
             "or go on without them: pyralog cluster skip-blocks --help",
         });
     }

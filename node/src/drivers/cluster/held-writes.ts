@@ -43,15 +43,19 @@ export class HeldWrites {
   async followed(read: Pick<Request, "range" | "txn">): Promise<void> {
     const error = this.#machine().across.checkFollowed(read);
     if (error === undefined) return;
+    // Waiting does not help where an administrator has to act.
+    if (error.code === "KEY_IN_DOUBT") throw error;
     const endMs = this.#clock.monotonicMs() + clusterLimits.heldMsMax;
-    if (!(await this.#freed(read, endMs))) throw error;
+    if (await this.#freed(read, endMs)) return;
+    throw this.#machine().across.checkFollowed(read) ?? error;
   }
 
   tick(): void {
     const now = this.#clock.monotonicMs();
     for (const waiting of this.#waiting) {
-      const isFree = this.#machine().across.checkFree(waiting.request) === undefined;
-      if (!isFree && waiting.endMs > now) continue;
+      const error = this.#machine().across.checkFree(waiting.request);
+      const isFree = error === undefined;
+      if (!isFree && error.code !== "KEY_IN_DOUBT" && waiting.endMs > now) continue;
       this.#waiting.delete(waiting);
       waiting.resolve(isFree);
     }

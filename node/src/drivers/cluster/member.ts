@@ -206,7 +206,7 @@ export class ClusterMember implements ClusterBackend {
 
   async readBarrier(read: Parameters<ClusterBackend["readBarrier"]>[0] = {}): Promise<void> {
     await this.#group.read();
-    if (this.machine.across.isBehind) await this.#held.followed(read);
+    if (this.machine.across.mayBlockReads) await this.#held.followed(read);
   }
 
   header(): ClusterHeader {

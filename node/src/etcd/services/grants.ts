@@ -6,6 +6,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "#cluster";
 import type { ClusterDoor } from "../cluster-door.ts";
 import { unary, type Caller, type Methods } from "../grpc/index.ts";
+import { inDoubtMethods } from "./in-doubt.ts";
 
 const accountBytes = 20;
 
@@ -19,6 +20,7 @@ export function grantMethods(door: ClusterDoor): Methods {
     return grantsOf(door);
   };
   return {
+    ...inDoubtMethods(door),
     "/pyralog.cluster.v1.Across/Grant": unary(
       { request: etcd.grantRequestWire, response },
       ({ grant }, caller) => change({ grant, isRevoked: false }, caller),

@@ -15,6 +15,7 @@ const txn = { compare: [], success: [putInside("a=new")], failure: [] };
 const cluster = createAddress(anAccount(5));
 const sender = createAddress(anAccount(1));
 const silent = { submitted: [], answered: [], decided: [] };
+const nothing = { outcomes: [], forgotten: [], missed: [], isComplete: false };
 
 /** A chain that says what a test is about. */
 const aChain = (more: Partial<Parameters<ClusterMember["follow"]>[0]>) => ({
@@ -23,7 +24,8 @@ const aChain = (more: Partial<Parameters<ClusterMember["follow"]>[0]>) => ({
     Promise.resolve({ base: 1n, through: from, news: [] }),
   limits: { deadlineHeightsMax: 100n, accountKeysMax: 10 },
   open: () => ({ txn, replyKey: emptyBytes }),
-  outcomesOf: () => Promise.resolve([]),
+  initialHeight: 1n,
+  recall: () => Promise.resolve(undefined),
   answer: () => undefined,
   ...more,
 });
@@ -155,7 +157,8 @@ describe("members that take part in transactions across clusters", () => {
         aChain({
           read: (from) =>
             Promise.resolve({ base: 40n, through: from < 40n ? 41n : from, news: [] }),
-          outcomesOf: (ids) => Promise.resolve(ids.map((id) => ({ id, isCommitted: true }))),
+          recall: ({ ids }) =>
+            Promise.resolve({ ...nothing, outcomes: ids.map((id) => ({ id, isCommitted: true })) }),
         }),
       );
       restored.heightDecided(41n);
@@ -164,6 +167,29 @@ describe("members that take part in transactions across clusters", () => {
       restored.heightDecided(42n);
       assert.equal(await get(restored, "a"), "new");
       assert.equal(restored.machine.across.height, 42n);
+    });
+  });
+
+  it("refuse a key at once whose outcome the chain has forgotten, until it is resolved", async () => {
+    await members.world.finish(async () => {
+      const before = members.member("m0");
+      await before.propose(aHeight(1, { parts: [aPart(1, txn)] }));
+      const restored = await restoredFrom(members, before);
+      await restored.propose({ skipBlocks: etcd.skipBlocksRequestWire.empty() });
+      restored.follow(
+        aChain({
+          read: () => Promise.resolve({ base: 40n, through: 41n, news: [] }),
+          recall: ({ ids }) => Promise.resolve({ ...nothing, forgotten: ids }),
+        }),
+      );
+      restored.heightDecided(41n);
+      await members.sleep(1_000);
+      const beganMs = members.world.nowMs;
+      await assert.rejects(get(restored, "a"), { code: "KEY_IN_DOUBT" });
+      assert.equal(await put(restored, ["a", "later"]), "KEY_IN_DOUBT");
+      assert.ok(members.world.nowMs - beganMs < 1_000);
+      await restored.propose({ resolveInDoubt: { id: 1n, resolution: etcd.resolution.commit } });
+      assert.equal(await get(restored, "a"), "new");
     });
   });
 });

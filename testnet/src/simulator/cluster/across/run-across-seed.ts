@@ -168,7 +168,8 @@ class AcrossRun {
         new Promise((resolve) => {
           timers.after(1, () => resolve(this.#chain.read(from)));
         }),
-      outcomesOf: (ids) => Promise.resolve(this.#chain.outcomesOf(ids)),
+      initialHeight: 1n,
+      recall: () => Promise.reject(new Error("the simulated chain prunes no block")),
       answer: (parts) => {
         if (this.#prng.below(1_000) < answersLostPerMille) return;
         this.world.queue.after(this.#prng.below(wayMsMax), () =>

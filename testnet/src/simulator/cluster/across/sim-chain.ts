@@ -92,13 +92,6 @@ export class SimChain {
     return { base: 1n, through: BigInt(start + heights.length), news };
   }
 
-  outcomesOf(ids: readonly bigint[]): readonly etcd.ChainOutcome[] {
-    return ids.flatMap((id) => {
-      const isCommitted = this.outcomes.get(id);
-      return isCommitted === undefined ? [] : [{ id, isCommitted }];
-    });
-  }
-
   #admit(
     { id, submission }: { readonly id: bigint; readonly submission: Submission },
     height: bigint,
@@ -135,7 +128,7 @@ export function addressOf(cluster: number): Address {
 }
 
 /** Nothing is sealed here. */
-export function openPart({ sealed }: SubmittedPart): {
+export function openPart({ sealed }: Pick<SubmittedPart, "sealed">): {
   readonly txn: etcd.TxnRequest;
   readonly replyKey: Uint8Array;
 } {

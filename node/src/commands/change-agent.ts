@@ -1,0 +1,75 @@
+/** `pyralogd agent rotate | import`: new agent keys, with the old ones kept for decryption. */
+import { equalBytes } from "@pyralog/chain/base";
+import {
+  ConfigError,
+  createAgentKey,
+  homePaths,
+  loadAgentKey,
+  replaceAgentKey,
+  requireNodeHome,
+  type AgentKey,
+  type AgentKeys,
+} from "#config";
+import { CommandError } from "./command-error.ts";
+import { showAgent } from "./show-agent.ts";
+
+export interface RotateOptions {
+  readonly home: string;
+  /** Replaces the encryption key alone, so that the account keeps its coins. */
+  readonly keepAccount?: boolean | undefined;
+}
+
+/** A part that nobody can decrypt is tried with every key. */
+const retiredMax = 32;
+const spread = "copy config/agent_key.json to every member of the cluster and restart each";
+
+/** @throws ConfigError, CommandError `AGENT_KEYS_TOO_MANY`, with nothing changed */
+export function rotateAgent({ home, keepAccount }: RotateOptions): string {
+  const { retired, ...old } = keyOfHome(home);
+  const fresh = createAgentKey();
+  const account = keepAccount === true ? old.account : fresh.account;
+  save(home, { account, encryption: fresh.encryption, retired: [old, ...retired] });
+  const agent = showAgent(home);
+  const payment = keepAccount === true ? "" : `pay ${agent.split(" ")[0]} something for fees, `;
+  return [
+    "the agent has new keys; the old ones are kept for decryption",
+    `Next, ${spread}. Then ${payment}name the new agent:`,
+    `  pyralog cluster agent ${agent} --from OPERATOR`,
+  ].join("\n");
+}
+
+/** Adds the keys of another agent key file as retired ones. @throws as `rotateAgent` does */
+export function importAgent(options: { readonly home: string; readonly file: string }): string {
+  const key = keyOfHome(options.home);
+  const { retired, ...other } = keyIn(options.file);
+  const isNew = ({ encryption }: AgentKeys): boolean =>
+    ![key, ...key.retired].some((known) =>
+      equalBytes(known.encryption.publicKey, encryption.publicKey),
+    );
+  const added = [other, ...retired].filter(isNew);
+  if (added.length === 0) return `the agent has all keys of ${options.file} already`;
+  save(options.home, { ...key, retired: [...key.retired, ...added] });
+  return `retired keys added: ${added.length}; ${spread}`;
+}
+
+function keyOfHome(home: string): AgentKey {
+  requireNodeHome(home);
+  return keyIn(homePaths(home).agentKey);
+}
+
+function keyIn(file: string): AgentKey {
+  const key = loadAgentKey(file);
+  if (key.kind === "refused") throw new ConfigError([key.error]);
+  return key.value;
+}
+
+function save(home: string, key: AgentKey): void {
+  const path = homePaths(home).agentKey;
+  if (key.retired.length <= retiredMax) return replaceAgentKey(path, key);
+  throw new CommandError({
+    code: "AGENT_KEYS_TOO_MANY",
+    message:
+      `${path} would hold more than ${retiredMax} retired keys; ` +
+      'remove those from "retired" that are older than your oldest backup',
+  });
+}
