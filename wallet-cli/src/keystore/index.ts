@@ -13,7 +13,7 @@ export {
   type WordCount,
 } from "./account.ts";
 export { devPasswordPath, loadDevPassword } from "./dev-password.ts";
-export { decryptKey, type PublicPart, type SecretPart } from "./key-file.ts";
+export { assertKeyFile, decryptKey, type PublicPart, type SecretPart } from "./key-file.ts";
 export { isKeyName } from "./key-name.ts";
 export { Keystore, type KeyToAdd, type StoredKey } from "./keystore.ts";
 export { KeystoreError, type KeystoreErrorCode } from "./keystore-error.ts";

@@ -1,13 +1,24 @@
 /**
- * One key in one file: Web3 Secret Storage v3, scrypt N = 2^17, by ethers, whose derivation runs
- * natively here. A section of ours beside it holds what is no secret.
+ * One key in one file: Web3 Secret Storage v3, scrypt N = 2^17, written by ethers with a native
+ * derivation. A section of ours beside it holds what is no secret.
  */
-import { randomBytes, scrypt } from "node:crypto";
+import { randomBytes } from "node:crypto";
+import { entropyToMnemonic } from "@scure/bip39";
+import { wordlist } from "@scure/bip39/wordlists/english.js";
 import type * as EthersModule from "ethers";
 import { bytesFromHex, bytesFromText, equalBytes, hexFromBytes } from "@pyralog/chain/base";
-import { accountFromPhrase, phrasePath, type Phrase } from "./account.ts";
+import { accountFromPhrase, accountFromSecretKey, phrasePath, type Phrase } from "./account.ts";
 import { KeystoreError } from "./keystore-error.ts";
 import { loadCrypto } from "./load-crypto.ts";
+import {
+  bytesAt,
+  decipher,
+  decryptWith,
+  deriveScrypt,
+  encryptedKeyFrom,
+  fieldAt,
+  fileInvalid,
+} from "./secret-storage.ts";
 
 export interface PublicPart {
   readonly address: Uint8Array;
@@ -23,10 +34,6 @@ export interface SecretPart {
 }
 
 const cost = { N: 2 ** 17, r: 8, p: 1 } as const;
-/** A file from elsewhere may ask for this much memory and no more. */
-const memoryMax = 1024 * 1024 * 1024;
-const lanesMax = 16;
-const roundsMax = 10_000_000;
 const section = "x-pyralog";
 
 export interface NewKey {
@@ -80,28 +87,50 @@ export async function decryptKey(
   text: string,
   password: string | readonly string[],
 ): Promise<SecretPart> {
-  assertAffordable(keyJson(text));
-  const { Mnemonic } = await loadEthers();
-  try {
-    const passwords = typeof password === "string" ? [password] : password;
-    const { privateKey, mnemonic } = await openWithAny(text, passwords.flatMap(spellingsOf));
-    const secretKey = bytesFromHex(privateKey.slice(2));
-    const index = /^m\/44'\/60'\/0'\/0\/(\d+)$/.exec(mnemonic?.path ?? "")?.[1];
-    if (mnemonic === undefined || index === undefined) return { secretKey };
-    const phrase = { words: Mnemonic.fromEntropy(mnemonic.entropy).phrase, index: Number(index) };
+  const json = keyJson(text);
+  const encrypted = encryptedKeyFrom(json);
+  const passwords = typeof password === "string" ? [password] : password;
+  for (const spelling of new Set(passwords.flatMap(spellingsOf))) {
+    const opened = await decryptWith(encrypted, bytesFromText(spelling));
+    if (opened === undefined) continue;
+    const { secretKey, spare } = opened;
+    await assertAddress(json, secretKey);
+    const phrase = phraseIn(json, spare);
+    if (phrase === undefined) return { secretKey };
     // Another wallet's phrase may be of another language, or have a passphrase besides: whoever
     // kept these words would restore another account.
     const restored = await accountFromPhrase(phrase, await loadCrypto());
     return equalBytes(restored.secretKey, secretKey) ? { secretKey, phrase } : { secretKey };
-  } catch (error) {
-    if (isPasswordWrong(error)) {
-      throw new KeystoreError({
-        code: "PASSWORD_WRONG",
-        message: "the password does not open this key; try again",
-      });
-    }
-    throw fileInvalid("it cannot be decrypted", error);
   }
+  throw new KeystoreError({
+    code: "PASSWORD_WRONG",
+    message: "the password does not open this key; try again",
+  });
+}
+
+/** All that can be checked without the password. @throws KeystoreError `KEY_FILE_INVALID` */
+export function assertKeyFile(text: string): void {
+  encryptedKeyFrom(keyJson(text));
+}
+
+/** The MAC does not cover the IV, so a damaged one shows only here. The address is optional. */
+async function assertAddress(json: Json, secretKey: Uint8Array): Promise<void> {
+  const { address } = accountFromSecretKey(secretKey, await loadCrypto());
+  if ((fieldAt(json, "address") ?? "") === "") return;
+  if (equalBytes(bytesAt(json, "address"), address)) return;
+  throw fileInvalid("its address is not that of the key in it");
+}
+
+/** The mnemonic that ethers keeps beside a key, if it has this wallet's derivation path. */
+function phraseIn(json: Json, key: Uint8Array): Phrase | undefined {
+  const path = fieldAt(json, "x-ethers.path") ?? phrasePath(0);
+  if (fieldAt(json, "x-ethers.version") !== "0.1" || typeof path !== "string") return undefined;
+  const index = /^m\/44'\/60'\/0'\/0\/(\d+)$/.exec(path)?.[1];
+  const iv = bytesAt(json, "x-ethers.mnemonicCounter");
+  const ciphertext = bytesAt(json, "x-ethers.mnemonicCiphertext");
+  if (index === undefined || ![16, 20, 24, 28, 32].includes(ciphertext.length)) return undefined;
+  const entropy = decipher({ cipher: "aes-256-ctr", iv, ciphertext }, key);
+  return { words: entropyToMnemonic(entropy, wordlist), index: Number(index) };
 }
 
 /**
@@ -115,28 +144,6 @@ function spellingsOf(password: string): readonly string[] {
     password.normalize("NFC"),
     password.normalize("NFD"),
   ];
-}
-
-async function openWithAny(
-  text: string,
-  passwords: readonly string[],
-): Promise<EthersModule.KeystoreAccount> {
-  const { decryptKeystoreJson } = await loadEthers();
-  let wrong: unknown;
-  for (const password of new Set(passwords)) {
-    try {
-      // As bytes: ethers would normalise a text.
-      return await decryptKeystoreJson(text, bytesFromText(password));
-    } catch (error) {
-      if (!isPasswordWrong(error)) throw error;
-      wrong = error;
-    }
-  }
-  throw wrong;
-}
-
-function isPasswordWrong(error: unknown): boolean {
-  return error instanceof Error && error.message.includes("incorrect password");
 }
 
 /** What a file of our own says without its password. Files from elsewhere are imported first. */
@@ -160,36 +167,12 @@ type Json = Readonly<Record<string, unknown>>;
 function keyJson(text: string): Json {
   try {
     const json = asRecord(JSON.parse(text));
-    if (json["version"] === 3) return json;
+    const version = fieldAt(json, "version");
+    if (version === 3 || version === "3") return json;
   } catch (error) {
     throw fileInvalid("it is not JSON", error);
   }
   throw fileInvalid("it is not of version 3");
-}
-
-function assertAffordable(json: Json): void {
-  const crypto = asRecord(json["crypto"] ?? json["Crypto"]);
-  const parameters = asRecord(crypto["kdfparams"]);
-  const [N = 0, blocks = 0, lanes = 0, rounds = 0] = ["n", "r", "p", "c"].map((name) =>
-    Number(parameters[name] ?? 0),
-  );
-  const bounded = [
-    [128 * N * blocks, memoryMax],
-    [lanes, lanesMax],
-    [rounds, roundsMax],
-  ] as const;
-  for (const [wanted, most] of bounded) {
-    if (Number.isSafeInteger(wanted) && wanted >= 0 && wanted <= most) continue;
-    throw fileInvalid("its derivation costs more than this wallet spends");
-  }
-}
-
-function fileInvalid(reason: string, cause?: unknown): KeystoreError {
-  return new KeystoreError({
-    code: "KEY_FILE_INVALID",
-    message: `the file is no key in Web3 Secret Storage v3: ${reason}`,
-    cause,
-  });
 }
 
 function asRecord(value: unknown): Json {
@@ -220,11 +203,5 @@ type ScryptArguments = readonly [
 
 function nativeScrypt(...derivation: ScryptArguments): Promise<Uint8Array> {
   const [password, salt, N, r, p, length] = derivation;
-  const options = { N, r, p, maxmem: 2 * memoryMax };
-  return new Promise((resolve, reject) => {
-    scrypt(password, salt, length, options, (...[error, key]) => {
-      if (error === null) resolve(new Uint8Array(key));
-      else reject(error);
-    });
-  });
+  return deriveScrypt({ N, r, p }, { password, salt, length });
 }

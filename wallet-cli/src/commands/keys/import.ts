@@ -2,15 +2,17 @@ import { ChainError } from "@pyralog/chain/base";
 import {
   accountFromPhrase,
   accountFromSecretKey,
+  assertKeyFile,
   decryptKey,
   loadCrypto,
   readTextFile,
   secretKeyFromHex,
   type SecretPart,
 } from "#keystore";
-import { usage } from "../command-error.ts";
+import { CommandError, usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { newPassword } from "../new-password.ts";
+import { passwordsFromFile } from "../password-file.ts";
 
 export interface ImportOptions {
   readonly name: string;
@@ -41,7 +43,8 @@ async function askForSecret(context: Context, options: ImportOptions): Promise<S
   const { prompter } = context;
   if (options.keystore !== undefined) {
     const text = keyFileText(options.keystore);
-    return decryptKey(text, await prompter.secret(`Password of ${options.keystore}`));
+    assertKeyFile(text);
+    return decryptKey(text, await keyFilePasswords(context, options.keystore));
   }
   if (options.privateKey) {
     return { secretKey: secretKeyFromHex(await prompter.secret("Secret key (64 digits)")) };
@@ -53,6 +56,18 @@ async function askForSecret(context: Context, options: ImportOptions): Promise<S
   };
   const { secretKey } = await accountFromPhrase(phrase, await loadCrypto());
   return { secretKey, phrase };
+}
+
+/** `--password-file` is for the new key; if nothing is piped in, it opens the file too. */
+async function keyFilePasswords(context: Context, path: string): Promise<readonly string[]> {
+  const { passwordFile } = context.options;
+  try {
+    return [await context.prompter.secret(`Password of ${path}`)];
+  } catch (error) {
+    const isUnasked = error instanceof CommandError && error.code === "CANNOT_ASK";
+    if (!isUnasked || passwordFile === undefined) throw error;
+    return passwordsFromFile(passwordFile);
+  }
 }
 
 function keyFileText(path: string): string {
