@@ -27,6 +27,7 @@ export { fetchPowerRules, fetchRecentSigners, type PowerRules } from "./fetch-vo
 export { findTx, type FoundTx } from "./find-tx.ts";
 export { queryApp, type Query } from "./query-app.ts";
 export { createRpc, type Rpc } from "./rpc.ts";
+export { searchTransfers, transferPageSize } from "./search-transfers.ts";
 export { sendMessage, signTx, txHashOf, type Signer, type TxDraft } from "./sign-tx.ts";
 export { signEthereum, type EthereumDraft } from "./sign-ethereum.ts";
 export { simulateTx } from "./simulate-tx.ts";

@@ -85,6 +85,9 @@ export class FakePool implements Rpc {
   /** All that was sent to it, whole. */
   readonly sent: Uint8Array[] = [];
   readonly asked: string[] = [];
+  readonly searched: string[] = [];
+  /** No transaction is found by a search. */
+  isPruned = false;
   /** The next page misses its first transfer. */
   leavesOut = false;
   #frontier = emptyFrontier;
@@ -108,6 +111,7 @@ export class FakePool implements Rpc {
       const [message] = txBodyWire.decode(txRawWire.decode(tx).bodyBytes).messages;
       if (message?.typeUrl.startsWith("/pyralog.shielded") === true) return this.#take(tx, message);
     }
+    if (method === "tx_search") return this.#search(String(params["query"]));
     if (method === "tx") {
       const hash = hexFromBytes(bytesFromBase64(String(params["hash"]))).toUpperCase();
       const tx = this.#txs.get(hash);
@@ -124,6 +128,12 @@ export class FakePool implements Rpc {
     const leaves = outputs.map(({ commitment }) => fromBigEndian(commitment));
     this.#frontier = appendLeaves({ frontier: this.#frontier, leaves });
     this.#roots.add(rootOf(this.#frontier));
+  }
+
+  #search(query: string): unknown {
+    this.searched.push(query);
+    const txs = [...this.#txs].map(([hash, tx]) => ({ hash, tx: base64FromBytes(tx) }));
+    return { txs: this.isPruned ? [] : txs };
   }
 
   #answer(method: string, data: Uint8Array): Uint8Array {

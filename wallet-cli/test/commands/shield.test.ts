@@ -5,6 +5,7 @@ import { mock } from "node:test";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
+import { receiptFromText, textFromReceipt } from "@pyralog/circuits/notes";
 import {
   depositShielded,
   disclose,
@@ -217,6 +218,32 @@ describe("pyralog shield", function () {
     assert.equal(missing.exit, exitCodes.usage);
   });
 
+  it("lists a withdrawal, for an auditor too, and tells no node which one it is", async () => {
+    await deposit("5pyr");
+    await run((context) => sendShielded(context, { to: "bob", amount: "1pyr" }));
+    const withdrawal = { amount: "2pyr", to: bob };
+    const sent = await run((context) => withdrawShielded(context, withdrawal), { memo: "rent" });
+    const { hash, height } = JSON.parse(sent.out);
+    const [amount, denom] = [String(2n * pyr), "apyr"];
+    pool.isPruned = true;
+    assert.deepEqual(JSON.parse(await notesOf()).unexplained, [
+      { amount: String(fee), denom, height: height - 1 },
+      { amount: String(2n * pyr + fee), denom, height },
+    ]);
+    pool.isPruned = false;
+    const file = join(wallet.home, "view");
+    writeFileSync(file, JSON.parse((await run(showViewKey)).out).viewKey);
+    const audited = await wallet.run((context) => listNotes(context, file));
+    assertFits(audited.out);
+    assert.match(audited.out, new RegExp(`^2 PYR +${height} +${bob} +rent$`, "m"));
+    pool.isPruned = true;
+    const { withdrawals, unexplained } = JSON.parse(await notesOf());
+    const wanted = { amount, denom, fee: String(fee), height, hash, to: bob, memo: "rent" };
+    assert.deepEqual([withdrawals, unexplained], [[wanted], []]);
+    const page = "shielded_transfer.index >= 0 AND shielded_transfer.index < 100";
+    assert.deepEqual(pool.searched, [page, page]);
+  });
+
   it("proves one payment to a third party, who needs no key", async () => {
     await deposit("5pyr");
     const to = await addressOf("bob");
@@ -226,7 +253,12 @@ describe("pyralog shield", function () {
     const { receipt } = JSON.parse(given.out);
     const checked = await wallet.run((context) => disclose(context, receipt), { json: true });
     const shown = { to, amount: String(2n * pyr), denom: "apyr", memo: "hi" };
-    assert.deepEqual(JSON.parse(checked.out), shown);
+    const identity = { number, height: 9, chainId: wallet.chain.chainId };
+    assert.deepEqual(JSON.parse(checked.out), { ...shown, ...identity });
+    const respelled = receiptFromText(receipt, "pyr");
+    respelled.ephemeralSecret[0] = (respelled.ephemeralSecret[0] ?? 0) ^ 1;
+    const again = await run((context) => disclose(context, textFromReceipt(respelled, "pyr")));
+    assert.equal(again.out, checked.out);
     await run((context) => disclose(context, "99"), { exit: exitCodes.usage });
     pool.transfers.pop();
     const { exit, error } = await wallet.run((context) => disclose(context, receipt));

@@ -14,7 +14,7 @@ import {
 } from "@pyralog/circuits/notes";
 import { fetchTransfers, type Chain } from "#client";
 import { loadNoteCipher } from "#keystore";
-import { bothFromAmount, plain, type Result } from "#render";
+import { bothFromAmount, paragraphs, plain, type Result } from "#render";
 import { CommandError, usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { shieldedPerson } from "./person.ts";
@@ -43,38 +43,55 @@ export async function disclose(context: Context, text: string): Promise<void> {
 async function check(context: Context, text: string): Promise<void> {
   const chain = await context.chain();
   const receipt = receiptFromText(text, chain.prefix);
-  const output = await outputAt(context, receipt.position);
+  const { position } = receipt;
+  const output = await outputAt(context, position);
   const cipher = await loadNoteCipher();
   const note =
     output === undefined
       ? undefined
       : checkReceipt(receipt, { output, cipher, asset: assetOfCoin });
-  if (note !== undefined) return context.output.answer(resultOf(note, chain));
+  if (output !== undefined && note !== undefined) {
+    return context.output.answer(resultOf({ ...note, position, height: output.height }, chain));
+  }
   throw new CommandError({
     code: "RECEIPT_FALSE",
     message: `${chain.chainId} holds no such payment: this receipt proves nothing`,
-    facts: { position: receipt.position },
+    facts: { position },
   });
 }
 
-async function outputAt({ rpc }: Context, position: bigint): Promise<Output | undefined> {
+async function outputAt(
+  { rpc }: Context,
+  position: bigint,
+): Promise<(Output & { readonly height: bigint }) | undefined> {
   const index = position / 2n;
   const from = index - (index % BigInt(pageTransfers));
   const transfers = await fetchTransfers(rpc, { from, limit: pageTransfers });
   const found = transfers.find((transfer) => transfer.index === index);
   const output = found?.outputs[Number(position % 2n)];
-  return output === undefined
-    ? undefined
-    : { commitment: fromBigEndian(output.commitment), ciphertext: output.ciphertext };
+  if (found === undefined || output === undefined) return undefined;
+  return { ...output, commitment: fromBigEndian(output.commitment), height: found.height };
 }
 
-function resultOf(note: Pick<SentNote, "to" | "amount" | "memo">, chain: Chain): Result {
-  const { amount, memo } = note;
-  const to = textFromAddress(note.to, chain.prefix);
-  const denom = chain.denominations[0]?.base ?? "apyr";
-  const paid = bothFromAmount({ denom, amount }, chain.denominations);
+/** One payment has many valid receipts, since X25519 ignores some bits; its number is unique. */
+function resultOf(
+  payment: Pick<SentNote, "to" | "amount" | "memo"> & {
+    readonly position: bigint;
+    readonly height: bigint;
+  },
+  { chainId, prefix, denominations }: Chain,
+): Result {
+  const { amount, memo } = payment;
+  const [number, height] = [Number(payment.position), Number(payment.height)];
+  const to = textFromAddress(payment.to, prefix);
+  const denom = denominations[0]?.base ?? "apyr";
+  const paid = bothFromAmount({ denom, amount }, denominations);
+  const lines = paragraphs(memo);
+  const memoText = lines.length > 1 ? `:\n${lines.join("\n")}` : ` "${plain(memo)}"`;
   return {
-    json: { to, amount: amount.toString(), denom, memo },
-    text: `${paid} to ${to}${memo === "" ? "" : `, with the memo "${plain(memo)}"`}`,
+    json: { to, amount: amount.toString(), denom, memo, number, height, chainId },
+    text:
+      `${paid} to ${to}${memo === "" ? "" : `, with the memo${memoText}`}\n` +
+      `It is payment number ${number} of ${chainId}, at height ${height}. Count each number once.`,
   };
 }

@@ -10,7 +10,7 @@ import { sha256 } from "@pyralog/chain/crypto";
 import { emptyScan, scanFromText, textFromScan, type Reader, type Scan } from "./scan.ts";
 
 /** What the file holds is read by this version alone. */
-const version = "pyralog shielded scan 1";
+const version = "pyralog shielded scan 2";
 const saltBytes = 32;
 
 export class ScanFile {

@@ -34,12 +34,34 @@ interface KnownPayment extends Omit<SentNote, "asset" | "owner" | "blinding"> {
   readonly height: bigint;
 }
 
+/** A transfer that spent more of the key's notes than it made: a fee, and perhaps a withdrawal. */
+export interface Outflow {
+  /** Of the transfer in the pool. */
+  readonly index: bigint;
+  readonly height: bigint;
+  /** Of one of the spent notes. */
+  readonly nullifier: bigint;
+  readonly amount: bigint;
+  /** Absent until the transaction is looked up. */
+  readonly publicSide?: PublicSide;
+}
+
+export interface PublicSide {
+  readonly hash: string;
+  /** Empty unless it is a withdrawal. */
+  readonly to: string;
+  readonly amount: bigint;
+  readonly fee: bigint;
+  readonly memo: string;
+}
+
 export interface Scan {
   /** How many transfers were read. */
   readonly transfers: bigint;
   readonly height: bigint;
   readonly notes: readonly KnownNote[];
   readonly payments: readonly KnownPayment[];
+  readonly outflows: readonly Outflow[];
   /** Of notes that are not spent. */
   readonly paths: OwnPaths;
 }
@@ -49,6 +71,7 @@ export const emptyScan: Scan = {
   height: 0n,
   notes: [],
   payments: [],
+  outflows: [],
   paths: { frontier: emptyFrontier, kept: [] },
 };
 
@@ -96,8 +119,28 @@ export function scanOn(
     height: transfers.at(-1)?.height ?? scan.height,
     notes: all,
     payments: [...scan.payments, ...payments],
+    outflows: [...scan.outflows, ...outflowsIn(transfers, { all, made: [...notes, ...payments] })],
     paths: { frontier, kept: kept.filter(({ position }) => unspent.has(position)) },
   };
+}
+
+function outflowsIn(
+  transfers: readonly shieldedWires.StoredTransfer[],
+  known: {
+    readonly all: readonly KnownNote[];
+    readonly made: readonly (KnownNote | KnownPayment)[];
+  },
+): readonly Outflow[] {
+  const byNullifier = new Map(known.all.map((note) => [note.nullifier, note]));
+  const byPosition = new Map(known.made.map(({ position, amount }) => [position, amount]));
+  return transfers.flatMap(({ index, height, nullifiers }) => {
+    const spent = nullifiers.flatMap((each) => byNullifier.get(fromBigEndian(each)) ?? []);
+    const made = (byPosition.get(2n * index) ?? 0n) + (byPosition.get(2n * index + 1n) ?? 0n);
+    const amount = spent.reduce((sum, note) => sum + note.amount, 0n) - made;
+    const [first] = spent;
+    if (first === undefined || amount <= 0n) return [];
+    return [{ index, height, nullifier: first.nullifier, amount }];
+  });
 }
 
 export function unspentIn(notes: readonly KnownNote[]): readonly KnownNote[] {

@@ -2,9 +2,11 @@
 import { addressOf, textFromAddress, textFromViewingKey } from "@pyralog/circuits/notes";
 import { displayFromAmount, plain, tableFromRows } from "#render";
 import type { Context } from "../context.ts";
+import { outflowHistory } from "./outflow-history.ts";
 import { shieldedPerson, shieldedReader } from "./person.ts";
 import { balanceOf, unspentIn } from "./scan.ts";
 import { syncScan } from "./sync.ts";
+import { explainOutflows } from "./withdrawals.ts";
 
 const textMax = 24;
 
@@ -41,10 +43,13 @@ export async function syncShielded(context: Context, viewKey: string | undefined
   });
 }
 
-/** Notes by their numbers, spent ones too, and payments to others. */
+/** Notes by their numbers, spent ones too, payments to others, and withdrawals. */
 export async function listNotes(context: Context, viewKey: string | undefined): Promise<void> {
-  const { scan } = await syncScan(context, await shieldedReader(context, viewKey));
-  const { denominations, prefix } = await context.chain();
+  const reader = await shieldedReader(context, viewKey);
+  const { scan } = await syncScan(context, reader);
+  const chain = await context.chain();
+  const { denominations, prefix } = chain;
+  const left = outflowHistory(await explainOutflows(context, { scan, reader }), chain);
   const denom = denominations[0]?.base ?? "apyr";
   const display = (amount: bigint): string => displayFromAmount({ denom, amount }, denominations);
   const notes = scan.notes.map(({ position, amount, memo, height, spentAt }) => ({
@@ -67,22 +72,23 @@ export async function listNotes(context: Context, viewKey: string | undefined): 
     ...notes.map((note) => ({ ...note, to: "", is: note.spentAt === null ? "yours" : "spent" })),
     ...payments.map((payment) => ({ ...payment, is: "paid" })),
   ].toSorted((a, b) => a.number - b.number);
+  const table = tableFromRows(
+    ["number", "is", "amount", "height", "to", "memo"],
+    rows.map(({ number, is, amount, height, to, memo }) => [
+      String(number),
+      is,
+      display(BigInt(amount)),
+      String(height),
+      shortened(to),
+      shortened(plain(memo)),
+    ]),
+  );
   context.output.answer({
-    json: { notes, payments },
+    json: { notes, payments, ...left.json },
     text:
       rows.length === 0
         ? "There are no notes yet; `pyralog shield deposit AMOUNT` makes the first."
-        : tableFromRows(
-            ["number", "is", "amount", "height", "to", "memo"],
-            rows.map(({ number, is, amount, height, to, memo }) => [
-              String(number),
-              is,
-              display(BigInt(amount)),
-              String(height),
-              shortened(to),
-              shortened(plain(memo)),
-            ]),
-          ),
+        : [table, ...left.lines].join("\n"),
   });
 }
 
