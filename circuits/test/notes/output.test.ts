@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { createHash, randomBytes } from "node:crypto";
+import { createHash } from "node:crypto";
 import fc from "fast-check";
 import { before, describe, it } from "mocha";
-import { bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
+import { bytesFromHex, hexFromBytes, createPrng } from "@pyralog/chain/base";
 import {
   addressFromText,
   addressOf,
@@ -28,6 +28,8 @@ import {
 } from "@pyralog/circuits/notes";
 import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
 import sodium from "libsodium-wrappers";
+
+const prng = createPrng(1);
 
 const asset = assetOfCoin;
 const alice = keysFromSecret(new Uint8Array(32).fill(1));
@@ -69,7 +71,7 @@ describe("encrypted notes", () => {
         blinding: 7n,
         memo: "for the cake",
         to: addressOf(bob, by),
-        ephemeralSecret: new Uint8Array(randomBytes(32)),
+        ephemeralSecret: prng.bytes(32),
         ...changes,
       },
       { outgoingKey: alice.outgoingKey, cipher: by },

@@ -15,6 +15,7 @@ import { soakKills } from "./soak-kills.ts";
 import { soakLeaders } from "./soak-leaders.ts";
 import { soakPlanted } from "./soak-planted.ts";
 import { soakPowerCuts } from "./soak-powercut.ts";
+import { soakProperties } from "./soak-properties.ts";
 import { soakSimulator } from "./soak-sim.ts";
 import { soakStake } from "./soak-stake.ts";
 import { soakSync } from "./soak-sync.ts";
@@ -48,6 +49,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["leaders", soakLeaders],
   ["planted", soakPlanted],
   ["powercut", soakPowerCuts],
+  ["properties", soakProperties],
   ["sim", soakSimulator],
   ["stake", soakStake],
   ["sync", soakSync],
@@ -74,15 +76,15 @@ const command = new Command("npm run soak --")
     "draws everything that is drawn (default: another one each time)",
     numberFrom,
   )
-  .option("--rounds <n>", "of failpoints: how many, in place of ten", roundsFrom)
+  .option("--rounds <n>", "of failpoints (10) and properties (20): how many", roundsFrom)
   .showHelpAfterError()
   .parse();
 
 const [name = ""] = command.args;
 const options = command.opts<{ seed?: number; rounds?: number }>();
 const { seed = randomInt(seedsMax) } = options;
-if (options.rounds !== undefined && name !== "failpoints") {
-  command.error("error: only failpoints come in rounds; leave --rounds out");
+if (options.rounds !== undefined && name !== "failpoints" && name !== "properties") {
+  command.error("error: only failpoints and properties come in rounds; leave --rounds out");
 }
 const say = (line: string): void => void process.stdout.write(`${line}\n`);
 const run = suites.get(name);

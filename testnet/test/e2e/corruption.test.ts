@@ -1,6 +1,5 @@
 /** Rotten bits and lost sectors in what a validator left on its disk. */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
@@ -14,7 +13,7 @@ const settings = { "consensus.timeout_commit": "10ms", "consensus.timeout_propos
 
 describe("the disk of a validator", function () {
   this.timeout(120_000);
-  const seed = randomInt(1_000_000);
+  const seed = 282_229;
   let home = "";
 
   before(async () => {

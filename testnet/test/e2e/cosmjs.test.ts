@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
-import { DirectSecp256k1HdWallet } from "@cosmjs/proto-signing";
+import { DirectSecp256k1Wallet } from "@cosmjs/proto-signing";
 import {
   BroadcastTxError,
   coins,
@@ -14,7 +14,10 @@ import {
 } from "@cosmjs/stargate";
 import { TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";
 import { after, before, describe, it } from "mocha";
+import { createPrng } from "@pyralog/chain/base";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+
+const prng = createPrng(1);
 
 const unit = 10n ** 18n;
 const fee: StdFee = { amount: coins("200000000000000", "apyr"), gas: "200000" };
@@ -57,7 +60,7 @@ describe("CosmJS on a local network", function () {
   });
 
   const signing = async (): Promise<[SigningStargateClient, string]> => {
-    const wallet = await DirectSecp256k1HdWallet.generate(12, { prefix: "pyr" });
+    const wallet = await DirectSecp256k1Wallet.fromKey(prng.bytes(32), "pyr");
     const [account = assert.fail("a wallet has an account")] = await wallet.getAccounts();
     const gasPrice = GasPrice.fromString("1000000000apyr");
     const made = await SigningStargateClient.connectWithSigner(network.rpc(0), wallet, {

@@ -1,6 +1,5 @@
 /** Validators that die without a word, one alone and all at once. */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { after, before, describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
 import {
@@ -27,7 +26,7 @@ const settings = { "consensus.timeout_commit": "300ms", "consensus.timeout_propo
 
 describe("four validators", function () {
   this.timeout(240_000);
-  const seed = randomInt(1_000_000);
+  const seed = 282_229;
   let fleet: Fleet;
   let home = "";
 

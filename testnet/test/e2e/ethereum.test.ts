@@ -19,7 +19,7 @@ const abi = parseAbi([
 
 describe("Ethereum's tools on a local network", function () {
   this.timeout(240_000);
-  const { privateKey } = Wallet.createRandom();
+  const privateKey = `0x${"5a".repeat(32)}` as const;
   let network: LocalNetwork;
   let home = "";
   let url = "";

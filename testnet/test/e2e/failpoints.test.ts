@@ -1,6 +1,5 @@
 /** A validator that dies at every moment at which something lasting happens, and starts again. */
 import assert from "node:assert/strict";
-import { randomInt } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -26,7 +25,7 @@ const genesisPatch = {
 describe("a validator alone", function () {
   // Each death costs a start, and there are dozens.
   this.timeout(900_000);
-  const seed = randomInt(1_000_000);
+  const seed = 282_229;
   const fleets: Fleet[] = [];
   let home = "";
 

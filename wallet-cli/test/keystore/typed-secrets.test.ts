@@ -1,19 +1,22 @@
 import assert from "node:assert/strict";
 import { readdirSync, readFileSync } from "node:fs";
 import { describe, it } from "mocha";
-import { generateMnemonic } from "@scure/bip39";
+import { entropyToMnemonic } from "@scure/bip39";
+import { createPrng } from "@pyralog/chain/base";
 import { holdsPhrase, keyLikeTextsIn } from "@pyralog/wallet-cli/keystore";
+
+const prng = createPrng(1);
 
 const lists = new URL("../../../node_modules/@scure/bip39/wordlists/", import.meta.url);
 
-/** A fresh phrase in each of BIP-39's languages. */
+/** A phrase in each of BIP-39's languages. */
 async function phrases(): Promise<readonly string[]> {
   const files = readdirSync(lists).filter((file) => file.endsWith(".js"));
   assert.equal(files.length, 10);
   return Promise.all(
     files.map(async (file) => {
       const module: { readonly wordlist: string[] } = await import(new URL(file, lists).href);
-      return generateMnemonic(module.wordlist);
+      return entropyToMnemonic(prng.bytes(16), module.wordlist);
     }),
   );
 }
@@ -37,7 +40,10 @@ describe("holdsPhrase", () => {
   });
 
   it("finds a phrase with one word mistyped or left out", async () => {
-    const words = generateMnemonic((await import("@scure/bip39/wordlists/english.js")).wordlist);
+    const words = entropyToMnemonic(
+      prng.bytes(16),
+      (await import("@scure/bip39/wordlists/english.js")).wordlist,
+    );
     for (const [index, word] of words.split(" ").entries()) {
       const others = words.split(" ").filter((_, place) => place !== index);
       assert.equal(await holdsPhrase(others.join(" ")), true, `without ${word}`);

@@ -1,0 +1,75 @@
+/**
+ * A process of `npm run soak -- properties`: runs every property test once for each seed among its
+ * arguments, and sends its parent a message for each result.
+ */
+import { inspect } from "node:util";
+import Mocha from "mocha";
+import { propertyFiles, propertyTests } from "./property-tests.js";
+import { current, replayCommand } from "./seeds.js";
+
+/** Other processes keep every core busy. */
+const timeoutMsMin = 600_000;
+/** A counterexample can be long; the cause comes after it. */
+const errorLengthMax = 4000;
+const seeds = process.argv.slice(2).map(Number);
+const files = propertyFiles();
+/** @type {Map<Mocha.Test, number>} */
+const seedOfTest = new Map();
+
+class Reporter extends Mocha.reporters.Base {}
+
+const mocha = new Mocha({ reporter: Reporter, timeout: timeoutMsMin });
+for (const file of files.keys()) mocha.addFile(file);
+await mocha.loadFilesAsync();
+repeatForSeeds(mocha.suite, chosenTests());
+process.send?.({ kind: "begin", runs: seedOfTest.size });
+
+const runner = mocha.run(() => {
+  const { user, system } = process.cpuUsage();
+  process.send?.({ kind: "end", cpuSeconds: (user + system) / 1e6 }, () => process.exit(0));
+});
+runner.on("test", (test) => {
+  current.seed = seedOfTest.get(test);
+  current.cases = 0;
+});
+runner.on("test end", (test) => {
+  const { duration: ms = 0 } = test;
+  process.send?.({ kind: "test", title: test.fullTitle(), cases: current.cases, ms });
+});
+runner.on("fail", (test, error) => {
+  const replay = test.type === "test" ? replayCommand(test) : `npx mocha ${test.file}`;
+  process.send?.({ kind: "failure", replay, error: inspect(error).slice(-errorLengthMax) });
+});
+
+function chosenTests() {
+  /** @type {Mocha.Test[]} */
+  const all = [];
+  mocha.suite.eachTest((test) => all.push(test));
+  return new Set(
+    [...files].flatMap(([file, calls]) =>
+      propertyTests(
+        all.filter((test) => test.file === file),
+        calls,
+      ),
+    ),
+  );
+}
+
+/**
+ * A suite without tests runs no hooks.
+ * @param {Mocha.Suite} suite
+ * @param {ReadonlySet<Mocha.Test>} chosen
+ */
+function repeatForSeeds(suite, chosen) {
+  suite.tests = suite.tests
+    .filter((test) => chosen.has(test))
+    .flatMap((test) =>
+      seeds.map((seed) => {
+        const copy = test.clone();
+        copy.timeout(Math.max(test.timeout(), timeoutMsMin));
+        seedOfTest.set(copy, seed);
+        return copy;
+      }),
+    );
+  for (const inner of suite.suites) repeatForSeeds(inner, chosen);
+}
