@@ -19,6 +19,7 @@ interface Attempt {
   readonly outcome: Outcome;
   /** Before refunds: the gas limit has to be at least this. */
   readonly used: bigint;
+  readonly cpuUsed: bigint;
 }
 
 const insufficientFunds = "insufficient funds for gas * price + value";
@@ -43,10 +44,10 @@ export function* askEstimate(setup: CallSetup): Work<Outcome> {
   let low = first.used;
   let spent = 0n;
   for (let gas = low; gas < high; gas = middle(low, high)) {
-    const { outcome } = yield* attempt(setup, gas);
+    const { outcome, cpuUsed } = yield* attempt(setup, gas);
     if (outcome.error === "") high = gas;
     else low = gas + 1n;
-    spent += gas;
+    spent += cpuUsed > gas ? cpuUsed : gas;
     // Somebody asks for free: the answer may be too high then, never too low.
     if (spent > limits.estimateGas) break;
   }
@@ -89,13 +90,14 @@ function* attempt(setup: CallSetup, gas: bigint): Work<Attempt> {
   const adapt = (evm: EVM): (() => void) => adaptEvm(evm, setup);
   const mark = overlay.mark();
   const on = { context, overlay, told: context.events, block, asker: call.from, adapt };
-  const { execResult, totalGasSpent } = yield* executor.run(transaction, on);
+  const { execResult, totalGasSpent, cpuUsed } = yield* executor.run(transaction, on);
   overlay.revert(mark);
   const error = failureText(execResult.exceptionError);
   const used = execResult.executionGasUsed + transaction.getIntrinsicGas();
   return {
     outcome: { returned: execResult.returnValue, gas: totalGasSpent, error },
     used: used > minimum ? used : minimum,
+    cpuUsed,
   };
 }
 
@@ -111,7 +113,7 @@ function faultOf({ call, balance, block }: CallSetup, gas: bigint): string | und
 }
 
 function refused(error: string): Attempt {
-  return { outcome: { returned: emptyBytes, gas: 0n, error }, used: 0n };
+  return { outcome: { returned: emptyBytes, gas: 0n, error }, used: 0n, cpuUsed: 0n };
 }
 
 function least(one: bigint, other: bigint): bigint {

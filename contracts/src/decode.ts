@@ -26,14 +26,23 @@ export function begins(firstByte: number): boolean {
   return firstByte >= 0xc0 || (firstByte >= 1 && firstByte <= 4);
 }
 
+interface Decoding {
+  readonly rules: Common;
+  /** Whether a creation without a chain id decodes. If it does, a parameter decides the rest. */
+  readonly hasKeyless: boolean;
+}
+
+export const unprotectedText = "only replay-protected (EIP-155) transactions allowed over RPC";
+
 /** @throws TxError */
-export function decodeEthereum(bytes: Uint8Array, rules: Common): TypedTransaction {
+export function decodeEthereum(bytes: Uint8Array, decoding: Decoding): TypedTransaction {
+  const { rules } = decoding;
   const { txBytesMax } = limits;
   if (bytes.length > txBytesMax) {
     const words = `oversized data: transaction size ${bytes.length}, limit ${txBytesMax}`;
     throw refusal("TX_TOO_LARGE", words);
   }
-  checkFields(bytes, rules);
+  checkFields(bytes, decoding);
   const transaction = decoded(() => createTxFromRLP(bytes, { common: rules }));
   if (!equalBytes(transaction.serialize(), bytes)) throw malformed("not in its canonical form");
   if (!transaction.verifySignature()) {
@@ -43,7 +52,7 @@ export function decodeEthereum(bytes: Uint8Array, rules: Common): TypedTransacti
   return transaction;
 }
 
-function checkFields(bytes: Uint8Array, rules: Common): void {
+function checkFields(bytes: Uint8Array, { rules, hasKeyless }: Decoding): void {
   const [type = 0] = bytes;
   const isLegacy = type >= 0xc0;
   const places = isLegacy ? legacy : typed.get(type);
@@ -54,8 +63,9 @@ function checkFields(bytes: Uint8Array, rules: Common): void {
     const value = list[at];
     return value instanceof Uint8Array ? value : emptyBytes;
   };
-  checkChain(isLegacy ? chainOfV(numberOf(field(6))) : numberOf(field(0)), rules);
   const { fees, to } = places;
+  if (!isLegacy) checkChain(numberOf(field(0)), rules);
+  else checkV(numberOf(field(6)), { rules, mayBeKeyless: hasKeyless && field(to).length === 0 });
   if (fees !== undefined && numberOf(field(fees.tip)) > numberOf(field(fees.most))) {
     throw refusal("TX_DECODE", "max priority fee per gas higher than max fee per gas");
   }
@@ -68,10 +78,14 @@ function checkFields(bytes: Uint8Array, rules: Common): void {
 }
 
 /** EIP-155. What names no chain is valid on all of them, and may be sent again on any. */
-function chainOfV(v: bigint): bigint {
-  if (v >= 35n) return (v - 35n) / 2n;
-  const words = "only replay-protected (EIP-155) transactions allowed over RPC";
-  throw refusal("TX_DECODE", words);
+function checkV(v: bigint, of: { readonly rules: Common; readonly mayBeKeyless: boolean }): void {
+  if (v >= 35n) checkChain((v - 35n) / 2n, of.rules);
+  else if (!of.mayBeKeyless || !isUnprotected(v)) throw refusal("TX_DECODE", unprotectedText);
+}
+
+/** Whether a legacy transaction with this `v` was signed without a chain id. */
+export function isUnprotected(v: bigint | undefined): boolean {
+  return v === 27n || v === 28n;
 }
 
 function checkChain(got: bigint, rules: Common): void {

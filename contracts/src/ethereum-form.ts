@@ -17,10 +17,11 @@ import {
 import { createAddress, type Address } from "@pyralog/chain/types";
 import { gasUsedSoFar } from "./block-record.ts";
 import { readCode } from "./code.ts";
-import { begins, decodeEthereum } from "./decode.ts";
+import { begins, decodeEthereum, isUnprotected, unprotectedText } from "./decode.ts";
 import type { Executor } from "./executor.ts";
 import { limits } from "./limits.ts";
-import { baseFeeOf, mostPerGas, pricePerGas } from "./prices.ts";
+import { readParams } from "./params.ts";
+import { baseFeeOf, bidOf, costOf, mostPerGas, pricePerGas } from "./prices.ts";
 import { quietContext } from "./quiet-context.ts";
 import { refusal } from "./refuse.ts";
 
@@ -31,6 +32,8 @@ export interface FormServices {
   /** Of the chain's gas. */
   readonly gasPriceMin: bigint;
   readonly rules: Common;
+  /** Whether the module's version knows keyless deployments. */
+  readonly hasKeyless: boolean;
   readonly executor: Executor;
   readonly feeCollector: Address;
 }
@@ -44,7 +47,7 @@ interface Charged {
 }
 
 export function createEthereumForm(services: FormServices): TransactionForm {
-  return { begins, decode: (bytes) => formOf(decodeEthereum(bytes, services.rules), services) };
+  return { begins, decode: (bytes) => formOf(decodeEthereum(bytes, services), services) };
 }
 
 function formOf(transaction: TypedTransaction, services: FormServices): FormedTransaction {
@@ -58,6 +61,9 @@ function formOf(transaction: TypedTransaction, services: FormServices): FormedTr
     sequence: transaction.nonce,
     gasLimit: transaction.gasLimit * limits.chainGasPerGas,
     fee,
+    bid: bidOf(transaction),
+    cost: costOf(transaction),
+    cpuMax: services.executor.cpuMax,
     admit: (context, terms) => admit(charged, { context, terms }),
     execute: (ground) => services.executor.execute({ transaction, sender, fee }, ground),
   };
@@ -75,6 +81,7 @@ function admit(
   const { accounts, coins, denom } = services;
   const free = quietContext(context, terms.overlay);
   const { store } = free;
+  checkProtection(charged, free);
   checkPrice(charged, terms);
   if (gasUsedSoFar(store) + transaction.gasLimit > limits.blockGas) {
     throw refusal("OUT_OF_GAS", "gas limit reached");
@@ -84,7 +91,7 @@ function admit(
   const nonces = `next nonce ${next}, tx nonce ${transaction.nonce}`;
   if (transaction.nonce < next) throw refusal("WRONG_SEQUENCE", `nonce too low: ${nonces}`);
   checkOwner(charged, free);
-  const cost = mostPerGas(transaction) * transaction.gasLimit + transaction.value;
+  const cost = costOf(transaction);
   const balance = coins.balance(store, { address: sender, denom });
   if (balance < cost || account === undefined) {
     const facts = `balance ${balance}, tx cost ${cost}, overshot ${cost - balance}`;
@@ -93,6 +100,13 @@ function admit(
   if (transaction.nonce > next) throw refusal("WRONG_SEQUENCE", `nonce too high: ${nonces}`);
   if (fee.length > 0) coins.pay(free, { from: sender, to: services.feeCollector, coins: fee });
   accounts.put(store, { ...account, sequence: account.sequence + 1n });
+}
+
+/** Only a creation decodes without a chain id. */
+function checkProtection({ transaction }: Charged, { store }: Context): void {
+  if (!isUnprotected(transaction.v) || readParams(store).keylessDeployments) return;
+  const remedy = "the parameter keyless_deployments of the module evm is off";
+  throw refusal("UNAUTHORIZED", `${unprotectedText}: ${remedy}`);
 }
 
 function checkPrice({ transaction, fee, services }: Charged, terms: FormTerms): void {

@@ -18,9 +18,11 @@ import {
 import type { Address } from "@pyralog/chain/types";
 import { headOf, recordRun } from "./block-record.ts";
 import type { ContractGround } from "./contract-state.ts";
+import type { Pricing } from "./cpu-meter.ts";
 import { headerOf, type Header } from "./header.ts";
+import { limits } from "./limits.ts";
 import { machineClass } from "./load-evm.ts";
-import type { Machine, MachineRun } from "./machine.ts";
+import type { MachineResult, Machine, MachineRun } from "./machine.ts";
 import type { NativeContract } from "./native-contract.ts";
 import { outcomeOf } from "./outcome.ts";
 import { baseFeeOf } from "./prices.ts";
@@ -36,6 +38,7 @@ export interface ExecutorServices {
   readonly rules: Common;
   readonly feeCollector: Address;
   readonly natives: readonly NativeContract[];
+  readonly pricing: Pricing;
 }
 
 /** One that was let in, and has paid the whole fee. */
@@ -60,6 +63,11 @@ export class Executor {
     this.#services = services;
   }
 
+  /** The most CPU units that one transaction can use. */
+  get cpuMax(): bigint {
+    return this.#services.pricing === "metered" ? limits.txCpu : 0n;
+  }
+
   /**
    * What it did, and what it cost.
    * @throws where the EVM fails as nobody has foreseen
@@ -67,10 +75,11 @@ export class Executor {
    */
   *execute(admitted: Admitted, ground: FormGround): Work<FormOutcome> {
     const { transaction, sender } = admitted;
-    const { context, overlay } = ground;
+    const { context, overlay, cpuMax } = ground;
     const free = quietContext(context, overlay);
     this.#handBack(free, admitted);
-    const result = yield* this.run(transaction, { context: free, overlay, told: context.events });
+    const on = { context: free, overlay, told: context.events, cpuMax };
+    const result = yield* this.run(transaction, on);
     this.#settle(context, { free, result });
     recordRun(free.store, { transaction, result });
     return outcomeOf({ transaction, sender, result }, context);
@@ -81,25 +90,34 @@ export class Executor {
     transaction: TypedTransaction,
     on: Pick<ContractGround, "context" | "overlay" | "told" | "asker"> & {
       readonly block?: Header;
+      /** Stops it earlier than the limit of a transaction does. */
+      readonly cpuMax?: bigint;
       readonly adapt?: MachineRun["adapt"];
     },
-  ): Work<RunTxResult> {
+  ): Work<MachineResult> {
     const { accounts, coins, isSendEnabled } = this.#services;
     const { store, block: facts } = on.context;
     const isFree = isSendEnabled(store, facts.chain.denom);
     const isClosed = isFree ? this.#services.isClosed : everybody;
     const { block = this.#blockIn(on.context) } = on;
     const ground = { ...on, accounts, coins, isClosed, keccak256 };
+    const cpuMax = atMostTxCpu(on.cpuMax ?? limits.txCpu);
     const machine = this.#idle.pop() ?? (yield* this.#create());
-    const result = yield* machine.run({ transaction, header: block, ground, adapt: on.adapt });
+    const result = yield* machine.run({
+      transaction,
+      header: block,
+      ground,
+      cpuMax,
+      adapt: on.adapt,
+    });
     // One that has thrown may be in the middle of something: it is not used again.
     if (this.#idle.length < idleMax) this.#idle.push(machine);
-    return result;
+    return { ...result, cpuUsed: atMostTxCpu(result.cpuUsed) };
   }
 
   *#create(): Work<Machine> {
-    const { rules, natives } = this.#services;
-    return yield* (yield* machineClass()).create(rules, { natives });
+    const { rules, natives, pricing } = this.#services;
+    return yield* (yield* machineClass()).create(rules, { natives, pricing });
   }
 
   /** The block as its contracts see it. */
@@ -142,4 +160,8 @@ export class Executor {
       { module: purseName, coins: [{ denom, amount: destroyed }] },
     );
   }
+}
+
+function atMostTxCpu(units: bigint): bigint {
+  return units < limits.txCpu ? units : limits.txCpu;
 }

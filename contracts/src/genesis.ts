@@ -1,4 +1,4 @@
-/** Contracts in the genesis document: their code and what they store. */
+/** Contracts in the genesis document: their code, what they store, and the parameters. */
 import { base64FromBytes, bytesFromLatin1, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { CodecError } from "@pyralog/chain/codec";
 import { keccak256 } from "@pyralog/chain/crypto";
@@ -6,12 +6,20 @@ import type {
   AccountKeeper,
   GenesisContext,
   GenesisNode,
+  Module,
   QueryContext,
   Store,
 } from "@pyralog/chain/execution";
 import { createAddress, type Address, type JsonObject } from "@pyralog/chain/types";
 import { readCode, readCodeMark, writeCode } from "./code.ts";
 import { addHeader } from "./headers.ts";
+import {
+  defaultParams,
+  paramsFromGenesis,
+  paramsToJson,
+  readParams,
+  writeParams,
+} from "./params.ts";
 import {
   codePrefix,
   decidedKey,
@@ -20,16 +28,42 @@ import {
   slotKey,
   slotPrefix,
 } from "./state-keys.ts";
-import { deploySystemContracts } from "./system-contracts.ts";
-import { headersWire, headWire, type Head } from "./wire.ts";
+import { deployCreate2Deployer, deploySystemContracts } from "./system-contracts.ts";
+import { headersWire, headWire, type Head, type Params } from "./wire.ts";
 
 const slotBytes = 32;
 const hashBytes = 32;
 const addressBytes = 20;
 const slotsPerTurn = 500;
 
+export function contractGenesis(module: {
+  readonly accounts: AccountKeeper;
+  readonly version: number;
+}): Pick<Module, "initGenesis" | "exportGenesis" | "migrate"> {
+  const { accounts, version } = module;
+  const beginVersion2 = ({ store, block }: GenesisContext, params: Params): void => {
+    writeParams(store, params);
+    if (block.chain.dev) deployCreate2Deployer(store, accounts);
+  };
+  return {
+    initGenesis(context, genesis) {
+      initContracts(context, { genesis, accounts });
+      const params = genesis.at("params");
+      if (version > 1) beginVersion2(context, paramsFromGenesis(context, params));
+      else if (!params.isAbsent) params.refuse("remove it, or set upgrade.modules.evm to 2");
+      return [];
+    },
+    *exportGenesis(context) {
+      const contracts = yield* exportContracts(context);
+      if (version === 1) return contracts;
+      return { params: paramsToJson(readParams(context.store)), ...contracts };
+    },
+    migrate: (context) => beginVersion2(context, defaultParams(context)),
+  };
+}
+
 /** @throws GenesisError */
-export function initContracts(
+function initContracts(
   context: GenesisContext,
   source: { readonly genesis: GenesisNode; readonly accounts: AccountKeeper },
 ): void {
@@ -86,7 +120,7 @@ function initContract(
  * Accounts that store something without code too: EIP-7702 lets anybody run some for a while.
  * @yields a pause
  */
-export function* exportContracts({ store, block }: QueryContext): Work<JsonObject> {
+function* exportContracts({ store, block }: QueryContext): Work<JsonObject> {
   const storage = new Map<string, JsonObject[]>();
   for (const [key] of store.scan({ prefix: codePrefix })) {
     storage.set(latin1FromBytes(key.subarray(codePrefix.length)), []);

@@ -106,7 +106,7 @@ function refused(gasLimit: bigint): ExecResult {
 
 const itemsAtOnce = 8;
 
-/** A sum of multiples of points, a few at a time. Many get less of a discount than in EIP-2537. */
+/** A sum of multiples of points, a few at a time. Its gas is the sum of the pieces' prices. */
 export function sumInTurns(
   original: PrecompileFunc,
   by: { readonly add: PrecompileFunc; readonly itemBytes: number; readonly turns: Turns },

@@ -13,10 +13,11 @@ import { completeHead, endHead } from "./block-record.ts";
 import { ethereumChainId } from "./chain-id.ts";
 import { createEthereumForm } from "./ethereum-form.ts";
 import { Executor } from "./executor.ts";
-import { exportContracts, initContracts } from "./genesis.ts";
+import { contractGenesis } from "./genesis.ts";
 import type { HeaderFacts } from "./header.ts";
 import { contractInvariants } from "./invariants.ts";
 import type { NativeContract } from "./native-contract.ts";
+import { updateParams } from "./params.ts";
 import { baseFeeOf } from "./prices.ts";
 import { purseName } from "./purse.ts";
 import { contractQueries } from "./queries.ts";
@@ -45,7 +46,9 @@ interface Engine {
   readonly executor: Executor;
 }
 
-export function createContractsModule(services: ContractServices): Module {
+/** Version 2 has Ethereum's gas schedule, the CPU meter and keyless deployments. */
+export function createContractsModule(services: ContractServices, version: number): Module {
+  const pricing = version === 1 ? "surcharged" : "metered";
   const { accounts, coins, isBlocked: isClosed, isSendEnabled, natives, crypto } = services;
   const feeCollector = moduleAddress(services.feeCollector);
   let engine: Engine | undefined;
@@ -61,28 +64,23 @@ export function createContractsModule(services: ContractServices): Module {
       isClosed,
       isSendEnabled,
       natives,
+      pricing,
     });
     engine = { rules, facts, executor };
     return engine;
   };
   return {
     name: purseName,
-    messages: [],
+    messages: version === 1 ? [] : [updateParams],
     queries: contractQueries({ accounts, coins, of }),
     accounts: [{ name: purseName, permissions: ["burner"] }],
     invariants: contractInvariants(accounts),
     forms(chain) {
       const { denom, gasPriceMin } = chain;
-      const { rules, executor } = of(chain);
-      return [
-        createEthereumForm({ accounts, coins, feeCollector, denom, gasPriceMin, rules, executor }),
-      ];
+      const terms = { feeCollector, denom, gasPriceMin, hasKeyless: version > 1 };
+      return [createEthereumForm({ accounts, coins, ...terms, ...of(chain) })];
     },
-    initGenesis(context, genesis) {
-      initContracts(context, { genesis, accounts });
-      return [];
-    },
-    exportGenesis: exportContracts,
+    ...contractGenesis({ accounts, version }),
     // oxlint-disable-next-line require-yield -- nothing here takes long
     *beginBlock(context) {
       completeHead(context, of(context.block.chain).facts);

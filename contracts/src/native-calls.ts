@@ -10,6 +10,7 @@ import { keccak256 } from "@pyralog/chain/crypto";
 import { GasMeter, refusals, Store, TxError, type Context } from "@pyralog/chain/execution";
 import { createAddress } from "@pyralog/chain/types";
 import type { ContractGround, ContractState } from "./contract-state.ts";
+import type { CpuMeter } from "./cpu-meter.ts";
 import { limits } from "./limits.ts";
 import { answered, outOfGas, reverted } from "./native-answers.ts";
 import {
@@ -33,10 +34,12 @@ interface Called {
 
 export class NativeCalls {
   readonly #state: ContractState;
+  readonly #meter: CpuMeter;
   #latest: Message | undefined;
 
-  constructor(state: ContractState) {
+  constructor(state: ContractState, meter: CpuMeter) {
     this.#state = state;
+    this.#meter = meter;
   }
 
   /** The EVM tells a built-in contract neither who calls nor how, but it announces each message. */
@@ -52,7 +55,9 @@ export class NativeCalls {
         this.#state.work((ground) => {
           const message = defined(this.#latest, "each message is announced");
           assert(message.data === input.data, "the message that was announced last runs now");
-          return run(bySelector, { input, message, ground });
+          const result = run(bySelector, { input, message, ground });
+          this.#meter.consume(Number(result.executionGasUsed));
+          return result;
         }),
     };
   }

@@ -1,10 +1,10 @@
 /** What became of a transaction, as the block's results tell it. */
 import type { TypedTransaction } from "@ethereumjs/tx";
-import type { RunTxResult } from "@ethereumjs/vm";
 import { emptyBytes, hexFromBytes } from "@pyralog/chain/base";
 import type { Context, FormOutcome } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
 import { limits } from "./limits.ts";
+import type { MachineResult } from "./machine.ts";
 import { baseFeeOf, pricePerGas } from "./prices.ts";
 import { ethereumResultWire } from "./wire.ts";
 import { failureText } from "./words.ts";
@@ -14,12 +14,12 @@ export function outcomeOf(
   ran: {
     readonly transaction: TypedTransaction;
     readonly sender: Address;
-    readonly result: RunTxResult;
+    readonly result: MachineResult;
   },
   { block, events }: Context,
 ): FormOutcome {
   const { transaction, sender, result } = ran;
-  const { execResult, createdAddress, totalGasSpent } = result;
+  const { execResult, createdAddress, totalGasSpent, cpuUsed } = result;
   const error = failureText(execResult.exceptionError);
   const hash = transaction.hash();
   const logs = (execResult.logs ?? []).map(([address, topics, data]) => ({
@@ -46,7 +46,7 @@ export function outcomeOf(
     sender,
   });
   const failure = error === "" ? undefined : { codespace: "evm", code: 2, log: error };
-  return { data, gasUsed: totalGasSpent * limits.chainGasPerGas, failure };
+  return { data, gasUsed: totalGasSpent * limits.chainGasPerGas, cpuUsed, failure };
 }
 
 function hexText(bytes: Uint8Array): string {

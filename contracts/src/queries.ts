@@ -21,6 +21,7 @@ import type { Executor } from "./executor.ts";
 import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { readHeader } from "./headers.ts";
 import { limits } from "./limits.ts";
+import { readParams } from "./params.ts";
 import { addressFrom, invalid } from "./query-fields.ts";
 import { slotKey } from "./state-keys.ts";
 import { queryWires } from "./wire.ts";
@@ -82,9 +83,10 @@ export function contractQueries(services: QueryServices): readonly QueryMethod[]
     defineQuery({
       path: `${service}/Params`,
       wires: Params,
-      answer: ({ block }) => ({
+      answer: ({ block, store }) => ({
         chainId: services.of(block.chain).rules.chainId(),
         blockGas: limits.blockGas,
+        params: readParams(store),
       }),
     }),
   ];

@@ -14,6 +14,8 @@ export const headKey = bytesFromText("evm/\u0006");
 /** The latest block's own hash. */
 export const decidedKey = bytesFromText("evm/\u0007");
 export const headersPrefix = bytesFromText("evm/\u0008");
+/** Present while keyless deployments are allowed. */
+export const keylessKey = bytesFromText("evm/\u0009");
 
 const codeKeys = new KeyCache((address) => concatBytes([codePrefix, address]));
 const codeMarkKeys = new KeyCache((address) => concatBytes([codeMarkPrefix, address]));

@@ -33,15 +33,34 @@ const roots = {
   ),
 };
 
+/** What Foundry and others send `new C{salt: …}` to: it runs CREATE2 with the call's data. */
+const create2Deployer = {
+  address: createAddress(bytesFromHex("4e59b44847b379578588920ca78fbf26c0b4956c")),
+  code: bytesFromHex(
+    `7f${"ff".repeat(31)}e0` +
+      "3601600081602082378035828234f58015156039578182fd5b8082525050506014600cf3",
+  ),
+};
+
 /** Where an exported genesis has not brought them. */
 export function deploySystemContracts(store: Store, accounts: AccountKeeper): void {
-  for (const { address, code } of [hashes, roots]) {
-    if (readCodeMark(store, address) !== undefined) continue;
-    accounts.ensure(store, address);
-    const account = defined(accounts.get(store, address), "the account was made");
-    accounts.put(store, { ...account, sequence: 1n });
-    writeCode(store, { address, code, hash: keccak256(code) });
-  }
+  for (const contract of [hashes, roots]) deploy(store, { ...contract, accounts });
+}
+
+/** For local networks, as Anvil has it. Elsewhere its keyless transaction deploys it. */
+export function deployCreate2Deployer(store: Store, accounts: AccountKeeper): void {
+  deploy(store, { ...create2Deployer, accounts });
+}
+
+function deploy(
+  store: Store,
+  { address, code, accounts }: typeof hashes & { readonly accounts: AccountKeeper },
+): void {
+  if (readCodeMark(store, address) !== undefined) return;
+  accounts.ensure(store, address);
+  const account = defined(accounts.get(store, address), "the account was made");
+  accounts.put(store, { ...account, sequence: 1n });
+  writeCode(store, { address, code, hash: keccak256(code) });
 }
 
 /** Before the block's first transaction. */

@@ -1,7 +1,9 @@
 /** What a transaction leaves as its result's data, for whoever speaks Ethereum's JSON-RPC. */
 import {
+  bool,
   bytes,
   byteStrings,
+  embedded,
   message,
   repeated,
   string,
@@ -44,6 +46,17 @@ export type Head = MessageValue<typeof headWire>;
 
 export const headersWire = message(name("Headers"), { heads: repeated(1, headWire) });
 
+const paramsWire = message(name("Params"), {
+  /** Whether a transaction that creates a contract may be signed without a chain id. */
+  keylessDeployments: bool(1),
+});
+export type Params = MessageValue<typeof paramsWire>;
+
+export const updateParamsWire = message(name("MsgUpdateParams"), {
+  authority: string(1),
+  params: embedded(2, paramsWire),
+});
+
 export const queryWires = {
   Account: {
     request: message(name("AccountRequest"), { address: bytes(1) }),
@@ -79,7 +92,11 @@ export const queryWires = {
   },
   Params: {
     request: message(name("ParamsRequest"), {}),
-    response: message(name("ParamsResponse"), { chainId: uint64(1), blockGas: uint64(2) }),
+    response: message(name("ParamsResponse"), {
+      chainId: uint64(1),
+      blockGas: uint64(2),
+      params: embedded(3, paramsWire),
+    }),
   },
 };
 

@@ -1,5 +1,6 @@
 /** How a run failed, in geth's words. */
 import type { EVMError } from "@ethereumjs/evm";
+import { limits } from "./limits.ts";
 
 /** By the EVM's own text; the type checks each, so that the EVM need not be loaded for them. */
 const words: ReadonlyMap<string, string> = new Map<EVMError["error"], string>([
@@ -14,11 +15,15 @@ const words: ReadonlyMap<string, string> = new Map<EVMError["error"], string>([
   ["invalid bytecode deployed", "invalid code: must not begin with 0xef"],
   ["initcode exceeds max initcode size", "max initcode size exceeded"],
 ]);
+const cpuExhausted =
+  `CPU limit exceeded: a transaction may use ${limits.txCpu} CPU units, whatever its gas limit; ` +
+  "split the work";
 const invalidJump: EVMError["error"] = "invalid JUMP";
 
 /** Nothing on success. */
 export function failureText(error: EVMError | undefined): string {
   if (error === undefined) return "";
+  if ("isCpuExhausted" in error) return cpuExhausted;
   // It says where, which geth does not.
   if (error.error.startsWith(invalidJump)) return "invalid jump destination";
   return words.get(error.error) ?? error.error;

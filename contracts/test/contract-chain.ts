@@ -3,12 +3,15 @@ import { Wallet, type TransactionRequest } from "ethers";
 import { bytesFromHex, hexFromBytes, type Work } from "@pyralog/chain/base";
 import type { CommitInfo, FinalizeBlockResponse } from "@pyralog/chain/abci";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
-import type { TxResult } from "@pyralog/chain/types";
+import { createHeight, type TxResult } from "@pyralog/chain/types";
+import { genesisAppState } from "@pyralog/node/app";
 import {
   carol,
+  changed,
   Chain,
   chainId,
   finishLater,
+  genesisParts,
   type ChainOptions,
   type Person,
 } from "@pyralog/testnet/kit";
@@ -19,6 +22,15 @@ export const baseFee = 100_000_000_000n;
 const noCommit = { round: 0, votes: [] };
 
 export type Sent = TransactionRequest & { readonly from?: never };
+
+/** A chain that began with version 1 of the module, and gets version 2 at this height. */
+export function upgradedAt(height: bigint): ChainOptions {
+  const { upgrade = null } = genesisAppState(genesisParts());
+  return {
+    sections: { upgrade: changed(upgrade, { path: ["modules", "evm"], value: 1 }) },
+    node: { upgrades: [{ name: "hardening", height: createHeight(height) }] },
+  };
+}
 
 export class ContractChain {
   readonly chain: Chain;
@@ -68,6 +80,12 @@ export class ContractChain {
   prepare(txs: readonly Uint8Array[]): Work<{ readonly txs: readonly Uint8Array[] }> {
     const request = { ...this.chain.blockRequest(txs), txBytesMax: 1_000_000n };
     return this.chain.application.prepareProposal({ ...request, localLastCommit: noCommit });
+  }
+
+  /** Whether a validator votes for a block of these. */
+  accepts(txs: readonly Uint8Array[]): Promise<boolean> {
+    const request = { ...this.chain.blockRequest(txs), proposedLastCommit: noCommit };
+    return finishLater(this.chain.application.processProposal(request));
   }
 
   /** A block of this one transaction, and what became of it. */

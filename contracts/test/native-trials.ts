@@ -152,7 +152,7 @@ function withoutPrices({ address, functions }: NativeContract): NativeContract {
 function executorFor(natives: readonly NativeContract[]): Executor {
   const { isBlocked: isClosed, ...rest } = services;
   const feeCollector = moduleAddress(services.feeCollector);
-  return new Executor({ ...rest, isClosed, feeCollector, rules, natives });
+  return new Executor({ ...rest, isClosed, feeCollector, rules, natives, pricing: "metered" });
 }
 
 const executors = {

@@ -120,7 +120,11 @@ describe("questions about contracts", () => {
   it("tell the chain's number for wallets, and what a block holds", async () => {
     const { Params } = queryWires;
     const params = Params.response.decode(await ask("Params", emptyBytes));
-    assert.deepEqual(params, { chainId: ethereumChainId(chainId), blockGas: 10_000_000n });
+    assert.deepEqual(params, {
+      chainId: ethereumChainId(chainId),
+      blockGas: 10_000_000n,
+      params: { keylessDeployments: true },
+    });
     assert.equal(ethereumChainId("acme_7777-1"), 7777n);
     assert.notEqual(ethereumChainId("acme-1"), ethereumChainId("acme-2"));
     assert.ok(baseFee > 0n);

@@ -5,6 +5,7 @@ import fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { bigEndian, hexFromBytes } from "@pyralog/chain/base";
 import { crypto, finishLater } from "@pyralog/testnet/kit";
+import { CpuMeter } from "../src/cpu-meter.ts";
 import { createRules } from "../src/rules.ts";
 import { RunAhead } from "../src/run-ahead.ts";
 import { Turns } from "../src/turns.ts";
@@ -77,7 +78,7 @@ describe("contracts that run ahead", () => {
     const rules = createRules({ chainId: 7n, crypto });
     const steps = await createEVM({ common: rules });
     const turns = new Turns();
-    const { opcodes } = new RunAhead(rules, { turns });
+    const { opcodes } = new RunAhead(rules, { turns, meter: new CpuMeter(), pricing: "metered" });
     const ahead = await createEVM({ common: rules, customOpcodes: [...opcodes] });
     run = async (kind, { code, gas }) => {
       const evm = kind === "ahead" ? ahead : steps;

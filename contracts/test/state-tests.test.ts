@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Hardfork } from "@ethereumjs/common";
 import { it } from "mocha";
 import { crypto, finishLater } from "@pyralog/testnet/kit";
+import { keepersOf } from "../../node/src/app/keepers.ts";
 import { Machine } from "../src/machine.ts";
 import { createRules } from "../src/rules.ts";
 import { faultOf, readCases } from "./state-tests.ts";
@@ -23,7 +24,13 @@ const leftOut = new Map([
 
 describeWithVectors("Ethereum's state tests (ethereum/tests) on this chain's accounts", () => {
   const rules = createRules({ chainId: 1n, crypto, hardfork: Hardfork.Cancun });
-  const machine = finishLater(Machine.create(rules, { natives: [], hasSurcharges: false }));
+  // Production's machine, with its precompiles and its CPU meter, at the fork of the vectors.
+  const { natives } = keepersOf({
+    moduleNames: () => [],
+    isBlocked: () => false,
+    crypto,
+  }).contracts;
+  const machine = finishLater(Machine.create(rules, { natives, pricing: "metered" }));
   const files = listVectors("ethereum-state").filter((name) => name.endsWith(".json"));
 
   for (const file of files) {

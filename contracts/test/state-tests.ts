@@ -8,6 +8,7 @@ import { bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
 import { createAddress } from "@pyralog/chain/types";
 import { finishLater } from "@pyralog/testnet/kit";
 import { ContractState } from "../src/contract-state.ts";
+import { limits } from "../src/limits.ts";
 import type { Machine } from "../src/machine.ts";
 import { slotPrefix } from "../src/state-keys.ts";
 import { createGround, fund, peopleOf, type Ground } from "./ground.ts";
@@ -106,7 +107,9 @@ export async function faultOf(
     let error: string | undefined;
     try {
       const tx = createTxFromRLP(bytes(transaction), { common: by.rules });
-      await finishLater(by.machine.run({ transaction: tx, header: headerOf(one), ground }));
+      // No block here holds a transaction with more gas, so none has to fit the meter.
+      const cpuMax = tx.gasLimit > limits.blockGas ? 2n ** 50n : limits.txCpu;
+      await finishLater(by.machine.run({ transaction: tx, header: headerOf(one), ground, cpuMax }));
     } catch (thrown) {
       error = String(thrown);
     }

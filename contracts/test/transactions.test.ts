@@ -181,18 +181,6 @@ describe("an Ethereum transaction", () => {
     );
   });
 
-  it("pays more for what is slow here, and nothing for blobs, which are not here", async () => {
-    // STATICCALL of the address in the first byte of data, with no input.
-    const contract = await chain.deploy("60006000600060006000355f1a5afa60005260206000f3");
-    const gas = async (address: string): Promise<bigint> => {
-      const { told } = await chain.run({ to: contract, data: `0x${address}` });
-      assert.deepEqual([told.error, told.returned.at(-1)], ["", 1]);
-      return told.gasUsed;
-    };
-    const nothing = await gas("0a");
-    assert.equal((await gas("08")) - nothing, 8n * 45_000n);
-  });
-
   it("that runs for long lets others have their turn", async () => {
     const contract = await chain.deploy("5b600056");
     const tx = await chain.sign({ to: contract, gasLimit: 2_000_000n });

@@ -67,6 +67,21 @@ export interface CheckTxResponse {
   readonly owed?: readonly OwedProof[];
   /** It is refused only because an earlier one of its sender is missing. */
   readonly early?: { readonly sender: string; readonly sequence: bigint };
+  /** Only for a transaction that can replace another, or be replaced. */
+  readonly bid?: FeeBid;
+  /** It is refused only because an earlier check used its sequence: the pool may swap the two. */
+  readonly replacement?: {
+    /** As an acceptance would have them. */
+    readonly events: readonly ChainEvent[];
+    /** What the sender's balance leaves for the fees of its other waiting transactions. */
+    readonly feesMax: bigint;
+  };
+}
+
+/** What a transaction offers for a unit of its gas, as in EIP-1559. */
+export interface FeeBid {
+  readonly feeCap: bigint;
+  readonly tipCap: bigint;
 }
 
 /** How one validator voted on the last block. */

@@ -37,6 +37,7 @@ import { limits } from "./limits.ts";
 import { Overlay, type StateChange } from "./overlay.ts";
 import { acceptsTransactions, selectTransactions } from "./propose.ts";
 import { answerQuery, applicationVersion } from "./query-router.ts";
+import type { OfferHistory } from "./ranking.ts";
 import { hashEachTx, hashTx } from "./transaction-cache.ts";
 import { Verdicts } from "./verdicts.ts";
 
@@ -80,6 +81,7 @@ export class TransactionApplication implements Application {
   #finalized: Finalized | undefined;
   /** By block key, the oldest first. */
   readonly #ahead = new Map<string, BlockRun>();
+  readonly #offerHistory: OfferHistory = new Map();
 
   constructor(
     options: ExecutionOptions & {
@@ -133,16 +135,18 @@ export class TransactionApplication implements Application {
   #createPool(): Pool {
     const environment = this.#known();
     const block = environment.facts(this.#heightNext, this.#time);
-    const overlay = new Overlay(this.#below());
+    const below = this.#below();
+    const overlay = new Overlay(below);
     const { keepers } = environment.blocks;
-    return { environment, overlay, block, limits: txLimits(overlay, { block, keepers }) };
+    return { environment, below, overlay, block, limits: txLimits(overlay, { block, keepers }) };
   }
 
   *prepareProposal(request: PrepareProposalRequest): Work<PrepareProposalResponse> {
     const { txBytesMax, localLastCommit: lastCommit } = request;
     const create = (): Work<BlockRun> => this.#createRun({ ...request, lastCommit });
+    const history = this.#offerHistory;
     const offered = request.txs.map(hashTx);
-    const selection = yield* selectTransactions(offered, { create, txBytesMax });
+    const selection = yield* selectTransactions(offered, { create, txBytesMax, history });
     const txs = selection.txs.map(({ bytes }) => bytes);
     this.#remember(blockKey({ ...request, lastCommit, txs }), selection.run);
     return { txs, poisonous: selection.poisonous };

@@ -5,7 +5,7 @@
  */
 import { AssertionFailure, type Work } from "#base";
 import type { StateReader } from "#merkle";
-import type { ChainEvent, ConsensusParams, TxResult, ValidatorUpdate } from "#types";
+import type { ChainEvent, ConsensusParams, Height, TxResult, ValidatorUpdate } from "#types";
 import { ProofsOwed, type LoudFailure, type OwedProof } from "#abci";
 import { runBlockWork } from "./block-work.ts";
 import type { Environment } from "./environment.ts";
@@ -24,7 +24,7 @@ import type { HashedTx } from "./transaction-cache.ts";
 
 export interface BlockServices {
   readonly runner: Runner;
-  readonly keepers: Pick<Keepers, "consensus" | "accounts">;
+  readonly keepers: Keepers;
   readonly modules: readonly Module[];
   readonly types: MessageTypes;
   readonly isIndexed: IsIndexed;
@@ -56,6 +56,8 @@ export class BlockRun {
   #owedBefore = 0;
   #gasUsed = 0n;
   #gasWanted = 0n;
+  #cpuLeft: bigint = limits.blockCpuMax;
+  #cpuLeftBefore: bigint = limits.blockCpuMax;
 
   constructor(options: {
     readonly below: StateReader;
@@ -86,18 +88,33 @@ export class BlockRun {
   /** Whether the block has the gas that it asks for: told without running it. */
   hasRoomFor(tx: HashedTx): boolean {
     const { maxGas } = this.#params.block;
-    return maxGas < 0n || this.#gasWanted + this.#services.runner.gasWanted(tx) <= maxGas;
+    if (maxGas < 0n) return true;
+    return this.#gasWanted + (this.#services.runner.peek(tx)?.fee.gasLimit ?? 0n) <= maxGas;
+  }
+
+  get height(): Height {
+    return this.#block.height;
+  }
+
+  /** What the block's CPU meter has left. */
+  get cpuLeft(): bigint {
+    return this.#cpuLeft;
   }
 
   /**
+   * A transaction that needs more than `cpuMax` is not admitted, and uses those units up: a decided
+   * block takes a bounded time, whatever it holds.
    * @throws what must stop the node; the caller may `undo` the transaction and go on.
    * @yields while the transaction waits
    */
-  *deliver(tx: HashedTx): Work<Ran> {
+  *deliver(tx: HashedTx, cpuMax = this.#cpuLeft): Work<Ran> {
     this.overlay.keep();
     this.#resultsBefore = this.#results.length;
     this.#owedBefore = this.owed.length;
-    const ran = this.#hasGasLeft() ? yield* this.#run(tx) : withoutGas();
+    this.#cpuLeftBefore = this.#cpuLeft;
+    const ran = this.#hasGasLeft() ? yield* this.#run(tx, cpuMax) : withoutGas();
+    const { cpuUsed } = ran;
+    if (cpuUsed !== undefined) this.#cpuLeft -= cpuUsed < cpuMax ? cpuUsed : cpuMax;
     this.#results.push(ran.result);
     this.#gasUsed += ran.result.gasUsed;
     this.#gasWanted += ran.result.gasWanted;
@@ -109,7 +126,7 @@ export class BlockRun {
     return maxGas < 0n || this.#gasUsed < maxGas;
   }
 
-  #run(tx: HashedTx): Work<Ran> {
+  #run(tx: HashedTx, cpuMax: bigint): Work<Ran> {
     return this.#services.runner.run(tx, {
       overlay: this.overlay,
       block: this.#block,
@@ -117,6 +134,7 @@ export class BlockRun {
       limits: this.#limits,
       loud: this.loud,
       owed: this.owed,
+      cpuMax,
     });
   }
 
@@ -134,6 +152,7 @@ export class BlockRun {
   undo(): void {
     this.overlay.revert(0);
     this.owed.length = this.#owedBefore;
+    this.#cpuLeft = this.#cpuLeftBefore;
     for (const { gasUsed, gasWanted } of this.#results.splice(this.#resultsBefore)) {
       this.#gasUsed -= gasUsed;
       this.#gasWanted -= gasWanted;

@@ -1,20 +1,23 @@
 /** CheckTx: the ante chain on the pool's own overlay, and what the pool wants to know of it. */
 import type { CheckTxRequest, CheckTxResponse, LoudFailure, OwedProof } from "#abci";
+import type { StateReader } from "#merkle";
 import type { ChainEvent, EventAttribute } from "#types";
+import { freeStore } from "./block-run.ts";
 import { coinsToText } from "./coins.ts";
 import type { Environment } from "./environment.ts";
 import { isPoison } from "./failures.ts";
-import { GasMeter } from "./gas.ts";
 import { limits as executionLimits } from "./limits.ts";
 import type { BlockFacts } from "./module.ts";
-import type { Overlay } from "./overlay.ts";
+import { Overlay } from "./overlay.ts";
 import { refusals, TxError } from "./refusals.ts";
 import { notRun, type Ran, type TxLimits } from "./runner.ts";
-import { Store } from "./store.ts";
 import { hashTx } from "./transaction-cache.ts";
+import type { FormedTransaction } from "./transaction-form.ts";
 
 export interface Pool {
   readonly environment: Environment;
+  /** The committed state. */
+  readonly below: StateReader;
   readonly overlay: Overlay;
   /** The first block that a transaction of the pool can stand in. */
   readonly block: BlockFacts;
@@ -30,23 +33,49 @@ export function checkTransaction(request: CheckTxRequest, pool: Pool): CheckTxRe
   const events = isNews && transaction !== undefined ? [poolEvent(transaction, pool.block)] : [];
   const response = { code, data, log, info, gasWanted, gasUsed, codespace, events };
   if (owed.length > 0) return { ...response, owed };
-  const early = code === 0 ? undefined : earlyOf({ result, transaction }, pool);
-  return early === undefined ? response : { ...response, early };
+  const formed = transaction?.formed;
+  if (formed === undefined || request.kind === "recheck") return response;
+  return { ...response, bid: formed.bid, ...outOfTurn(request, { result, formed, pool }) };
 }
 
-/** One in a form of its own module, which looks at the sequence last. */
-function earlyOf(
-  { result, transaction }: Pick<Ran, "result" | "transaction">,
-  { environment, overlay, block }: Pool,
-): CheckTxResponse["early"] {
-  const { number, codespace } = refusals.WRONG_SEQUENCE;
-  if (transaction?.formed === undefined) return undefined;
-  if (result.code !== number || result.codespace !== codespace) return undefined;
-  const { sender, sequence } = transaction.formed;
-  const store = new Store(overlay, GasMeter.unlimited());
-  const next = environment.blocks.keepers.accounts.get(store, sender)?.sequence ?? 0n;
-  if (sequence <= next || sequence > next + executionLimits.earlySequencesMax) return undefined;
-  return { sender: block.addresses.text(sender), sequence };
+/** What the pool can still do with one in a module's own form that has the wrong sequence. */
+function outOfTurn(
+  request: CheckTxRequest,
+  checked: Pick<Ran, "result"> & { readonly formed: FormedTransaction; readonly pool: Pool },
+): Partial<CheckTxResponse> {
+  const { result, formed, pool } = checked;
+  const { WRONG_SEQUENCE: wrong } = refusals;
+  // A sequence that is too high is looked at last, so nothing else is wrong then.
+  if (result.code !== wrong.number || result.codespace !== wrong.codespace) return {};
+  const { sender, sequence } = formed;
+  const { accounts } = pool.environment.blocks.keepers;
+  const next = accounts.get(freeStore(pool.overlay), sender)?.sequence ?? 0n;
+  if (sequence < next) return asReplacement(request, checked);
+  if (sequence === next || sequence > next + executionLimits.earlySequencesMax) return {};
+  return { early: { sender: pool.block.addresses.text(sender), sequence } };
+}
+
+/**
+ * Checks one whose sequence the pool has used, but no block has, as its sender's only transaction.
+ * The pool's overlay keeps the fee of the replaced one until the recheck after the next block.
+ */
+function asReplacement(
+  request: CheckTxRequest,
+  { formed, pool }: { readonly formed: FormedTransaction; readonly pool: Pool },
+): Partial<CheckTxResponse> {
+  const { sender: address, sequence, cost } = formed;
+  const { accounts, coins } = pool.environment.blocks.keepers;
+  const overlay = new Overlay(pool.below);
+  const store = freeStore(overlay);
+  const account = accounts.get(store, address);
+  if (account === undefined || sequence < account.sequence) return {};
+  const feesMax = coins.balance(store, { address, denom: pool.block.chain.denom }) - cost;
+  accounts.put(store, { ...account, sequence });
+  const trial = { ...request, kind: "trial" } as const;
+  const { result, transaction } = check(trial, { pool: { ...pool, overlay }, owed: [] });
+  const { code, codespace, log } = result;
+  if (code !== 0 || transaction === undefined) return { code, codespace, log };
+  return { replacement: { events: [poolEvent(transaction, pool.block)], feesMax } };
 }
 
 /** A transaction on which checking had to stop is refused here: this node's pool is its own. */

@@ -32,6 +32,14 @@ export const limits = {
   poolReadsRemembered: 65_536,
   /** How far ahead of its account's sequence a transaction may wait for its turn. */
   earlySequencesMax: 16n,
+  /** CPU units of a block: a second meter, for transactions whose gas does not bound their time. */
+  blockCpuMax: 12_500_000n,
+  /** So much gas is the same share of a default block as one CPU unit. */
+  gasPerCpu: 80n,
+  /** CPU units that a proposer may spend on transactions that it then leaves out or runs again. */
+  proposalCpuSpare: 6_250_000n,
+  /** After so many heights the oldest ranked transaction goes first, whatever it pays. */
+  rankedWaitHeights: 4n,
   /** Keys of the latest state that are at hand: whoever names more must not fill the memory. */
   stateKeysRemembered: 65_536,
   /** Blocks executed ahead of a decision: one a round, the oldest goes. */

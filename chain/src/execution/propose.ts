@@ -7,6 +7,7 @@ import type { Work } from "#base";
 import type { BlockRun } from "./block-run.ts";
 import { isPoison } from "./failures.ts";
 import { limits } from "./limits.ts";
+import { Ranking, type OfferHistory } from "./ranking.ts";
 import type { HashedTx } from "./transaction-cache.ts";
 
 export interface Selection {
@@ -15,14 +16,18 @@ export interface Selection {
   readonly poisonous: readonly Uint8Array[];
 }
 
+interface Offer {
+  readonly create: () => Work<BlockRun>;
+  readonly txBytesMax: bigint;
+  readonly history: OfferHistory;
+}
+
 /**
- * Takes what fits, in order; leaves out what the ante chain refuses, and what has unchecked proofs.
+ * Takes what fits, in the order of `Ranking`; leaves out what the ante chain refuses, and what has
+ * unchecked proofs.
  * @yields a pause
  */
-export function* selectTransactions(
-  txs: readonly HashedTx[],
-  block: { readonly create: () => Work<BlockRun>; readonly txBytesMax: bigint },
-): Work<Selection> {
+export function* selectTransactions(txs: readonly HashedTx[], block: Offer): Work<Selection> {
   let selection = yield* select(txs, { ...block, isCareful: false });
   if (!isSound(selection.run)) {
     // One of them breaks an invariant: find out which, at the price of checking after each.
@@ -34,21 +39,21 @@ export function* selectTransactions(
 
 function* select(
   txs: readonly HashedTx[],
-  block: {
-    readonly create: () => Work<BlockRun>;
-    readonly txBytesMax: bigint;
-    readonly isCareful: boolean;
-  },
+  block: Offer & { readonly isCareful: boolean },
 ): Work<Selection> {
   const run = yield* block.create();
+  const ranking = yield* Ranking.create(txs, { run, history: block.history });
   const taken: HashedTx[] = [];
   const poisonous: Uint8Array[] = [];
   let size = 0n;
-  for (const [index, tx] of txs.entries()) {
-    if (index % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
+  let count = 0;
+  for (let turn = ranking.next(); turn !== undefined; turn = ranking.next()) {
+    if (++count % limits.txsPerTurn === 0) yield undefined;
+    const { tx, cpuMax } = turn;
     const grown = size + BigInt(sizeInBlock(tx.bytes));
-    if (grown > block.txBytesMax || !run.hasRoomFor(tx)) continue;
-    const fate = yield* tryDeliver(run, { tx, isCareful: block.isCareful });
+    if (cpuMax === undefined || grown > block.txBytesMax || !run.hasRoomFor(tx)) continue;
+    const { fate, cpuUsed } = yield* tryDeliver(run, { tx, cpuMax, isCareful: block.isCareful });
+    if (cpuUsed !== undefined) ranking.measured(cpuUsed);
     if (fate === "poisonous") poisonous.push(tx.bytes);
     if (fate !== "taken") continue;
     if (run.isUnchecked) {
@@ -63,18 +68,21 @@ function* select(
 
 function* tryDeliver(
   run: BlockRun,
-  attempt: { readonly tx: HashedTx; readonly isCareful: boolean },
-): Work<"taken" | "refused" | "poisonous"> {
+  attempt: { readonly tx: HashedTx; readonly cpuMax?: bigint; readonly isCareful: boolean },
+): Work<{
+  readonly fate: "taken" | "refused" | "poisonous";
+  readonly cpuUsed?: bigint | undefined;
+}> {
   try {
-    const { isAdmitted } = yield* run.deliver(attempt.tx);
+    const { isAdmitted, cpuUsed } = yield* run.deliver(attempt.tx, attempt.cpuMax);
     if (isAdmitted && attempt.isCareful) run.checkInvariants();
-    if (isAdmitted && !run.isOverGas) return "taken";
+    if (isAdmitted && !run.isOverGas) return { fate: "taken", cpuUsed };
     run.undo();
-    return "refused";
+    return { fate: "refused", cpuUsed };
   } catch (error) {
     if (!isPoison(error)) throw error;
     run.undo();
-    return "poisonous";
+    return { fate: "poisonous" };
   }
 }
 
@@ -86,7 +94,7 @@ function* tryDeliver(
 export function* acceptsTransactions(txs: readonly HashedTx[], run: BlockRun): Work<boolean> {
   for (const [index, tx] of txs.entries()) {
     if (index % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
-    if ((yield* tryDeliver(run, { tx, isCareful: false })) !== "taken") return false;
+    if ((yield* tryDeliver(run, { tx, isCareful: false })).fate !== "taken") return false;
   }
   run.requireVerdicts();
   if (!isSound(run)) return false;

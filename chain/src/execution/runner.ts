@@ -11,6 +11,7 @@ import { Events, type IsIndexed } from "./events.ts";
 import { refusalFrom } from "./failures.ts";
 import { GasMeter } from "./gas.ts";
 import { HandlerContext, type MessageTypes } from "./handler-context.ts";
+import { limits as executionLimits } from "./limits.ts";
 import type { BlockFacts, BoundMessage, Context } from "./module.ts";
 import type { Overlay } from "./overlay.ts";
 import { refusals, TxError } from "./refusals.ts";
@@ -53,6 +54,8 @@ export interface RunOptions {
    */
   readonly owed: OwedProof[];
   readonly sequenceNext?: SequenceNext;
+  /** The CPU units that are left for it; those of a whole block by default. */
+  readonly cpuMax?: bigint;
 }
 
 /** What became of one transaction. */
@@ -63,6 +66,8 @@ export interface Ran {
   readonly responses: readonly Any[];
   /** Nothing where the bytes are none. */
   readonly transaction: Transaction | undefined;
+  /** Only for a transaction in another form. If that did not fit: what it needs at least. */
+  readonly cpuUsed?: bigint;
 }
 
 /** One transaction under way. */
@@ -91,11 +96,18 @@ export class Runner {
     const started = this.#start(tx, options);
     if (started.kind === "refused") return started.error;
     const run = started.value;
+    const mark = run.overlay.mark();
     const ended = admit(run);
     if (ended !== undefined) return ended;
     if (run.mode === "deliver") this.#services.transactions.remember(tx, run.transaction);
     const { formed } = run.transaction;
-    return formed === undefined ? runMessages(run) : yield* runFormed(run, formed);
+    if (formed === undefined) return runMessages(run);
+    const { cpuMax = executionLimits.blockCpuMax } = options;
+    const ran = yield* runFormed(run, { formed, cpuMax });
+    if (ran.cpuUsed <= cpuMax) return ran;
+    run.overlay.revert(mark);
+    const error = new TxError(refusals.OUT_OF_GAS, "no block CPU left to run tx");
+    return { ...notRun(error), cpuUsed: ran.cpuUsed };
   }
 
   /** The ante chain alone, as for a pool. */
@@ -106,13 +118,13 @@ export class Runner {
     return admit(run) ?? done(run, []);
   }
 
-  /** What it asks for; nothing where it does not decode. */
-  gasWanted(tx: HashedTx): bigint {
+  /** Undefined if it does not decode. */
+  peek(tx: HashedTx): Transaction | undefined {
     try {
-      return this.#services.transactions.decode(tx).fee.gasLimit;
+      return this.#services.transactions.decode(tx);
     } catch {
       // Running it tells what is wrong with it, and whom that must stop.
-      return 0n;
+      return undefined;
     }
   }
 
@@ -197,26 +209,30 @@ function runMessages(run: Run): Ran {
  * With its own gas and its own result; what it throws is a mistake of ours.
  * @yields while it waits
  */
-function* runFormed(run: Run, formed: FormedTransaction): Work<Ran> {
+function* runFormed(
+  run: Run,
+  { formed, cpuMax }: { readonly formed: FormedTransaction; readonly cpuMax: bigint },
+): Work<Ran & { readonly cpuUsed: bigint }> {
   const { transaction, overlay, loud, events } = run;
   const mark = overlay.mark();
   const eventsBefore = events.length;
   const context = contextOf(run, undefined);
   try {
-    const outcome = yield* formed.execute({ context, overlay });
+    const outcome = yield* formed.execute({ context, overlay, cpuMax });
     const gas = { wanted: formed.gasLimit, used: outcome.gasUsed };
     return {
       result: formedResult(outcome, { gas, events }),
       isAdmitted: true,
       responses: [],
       transaction,
+      cpuUsed: outcome.cpuUsed,
     };
   } catch (error) {
     overlay.revert(mark);
     events.length = eventsBefore;
     const refusal = refusalFrom(error, { where: "a transaction of another form", loud });
     run.gas.consume(Number(formed.gasLimit - run.gas.used), "failed run");
-    return fell(run, { error: refusal, isAdmitted: true });
+    return { ...fell(run, { error: refusal, isAdmitted: true }), cpuUsed: formed.cpuMax };
   }
 }
 

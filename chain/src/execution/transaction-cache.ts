@@ -47,6 +47,11 @@ export class TransactionCache {
     return decodeTransaction(own, this.#decoder);
   }
 
+  /** Whether it is in a module's own form; told without decoding it. */
+  isFormed({ bytes: [first = 0] }: HashedTx): boolean {
+    return this.#decoder.forms?.some(({ begins }) => begins(first)) ?? false;
+  }
+
   /** The ante chain has let it in. */
   remember({ key }: HashedTx, transaction: Transaction): void {
     if (this.#known.has(key)) return;

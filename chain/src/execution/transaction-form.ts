@@ -2,6 +2,7 @@
  * Transactions in another form than `TxRaw`, told apart by their first byte. A module brings a
  * form: how it is read, what lets it in, how it runs. Pool, proposal and block treat all alike.
  */
+import type { FeeBid } from "#abci";
 import type { Work } from "#base";
 import type { Address } from "#types";
 import type { Admission, AnteMode } from "./ante.ts";
@@ -34,11 +35,15 @@ export interface FormGround {
   readonly context: Context;
   /** What the context's store writes to. */
   readonly overlay: Overlay;
+  /** The CPU units that the block has for it. The run may stop beyond them; it is then undone. */
+  readonly cpuMax: bigint;
 }
 
 export interface FormOutcome {
   readonly data: Uint8Array;
   readonly gasUsed: bigint;
+  /** More than the ground's `cpuMax` if it does not fit: then it needs at least this much. */
+  readonly cpuUsed: bigint;
   /** Nothing on success. Then the events stay all the same: they tell what happened. */
   readonly failure:
     { readonly codespace: string; readonly code: number; readonly log: string } | undefined;
@@ -50,6 +55,12 @@ export interface FormedTransaction {
   /** In the chain's gas, as the fee is. */
   readonly gasLimit: bigint;
   readonly fee: Coins;
+  /** By which it can replace a waiting one with its sequence. */
+  readonly bid: FeeBid;
+  /** The balance that its sender must have. */
+  readonly cost: bigint;
+  /** The most CPU units that it can use: at this limit it fails and pays. */
+  readonly cpuMax: bigint;
   /** Takes the whole fee and uses the sequence up: that stays, whatever becomes of the run. */
   readonly admit: (context: Context, terms: FormTerms) => void;
   /** What it throws takes back all that it did. @yields while it waits */

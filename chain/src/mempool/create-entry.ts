@@ -4,13 +4,17 @@ import type { Checking } from "./checks.ts";
 import type { Entry, Sender, SenderEvent } from "./entry.ts";
 import { msFromTime } from "./times.ts";
 
+/** The application's acceptance, the height that it holds for, and when it came. */
+export interface Accepted {
+  readonly response: CheckTxResponse;
+  readonly height: Height;
+  readonly now: Time;
+}
+
 /** What the pool keeps of a transaction that was accepted. */
 export function createEntry(
   { key, tx, source, holders }: Checking,
-  check: {
-    readonly response: CheckTxResponse;
-    readonly height: Height;
-    readonly now: Time;
+  check: Accepted & {
     readonly event: SenderEvent | undefined;
     readonly sender: Sender | undefined;
   },
@@ -22,6 +26,8 @@ export function createEntry(
     tx,
     holders,
     price: event === undefined ? 0n : event.fee / (gasWanted > 0n ? gasWanted : 1n),
+    fee: event?.fee ?? 0n,
+    bid: check.response.bid,
     sequence: event?.sequence ?? 0n,
     sender,
     source: source.kind === "peer" ? source.peer : undefined,

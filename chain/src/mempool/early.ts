@@ -1,7 +1,8 @@
-import type { CheckTxResponse } from "#abci";
+import type { CheckTxResponse, FeeBid } from "#abci";
 import type { Checking } from "./checks.ts";
 import type { SentTx } from "./entry.ts";
 import type { MempoolLimits } from "./limits.ts";
+import { outbids } from "./replacement.ts";
 
 type Client = Extract<Checking["source"], { readonly kind: "client" }>;
 type Again = Pick<Checking, "key" | "tx" | "source" | "holders">;
@@ -9,7 +10,13 @@ type Again = Pick<Checking, "key" | "tx" | "source" | "holders">;
 interface Early extends SentTx {
   readonly key: string;
   readonly source: Client & { readonly sinceMs: number };
+  readonly bid: FeeBid | undefined;
 }
+
+type EarlyFate =
+  | { readonly kind: "waits"; readonly replacedKey: string | undefined }
+  | { readonly kind: "underpriced" }
+  | { readonly kind: "not-kept" };
 
 /**
  * Clients' transactions that came before an earlier one of their sender. They are no part of the
@@ -27,25 +34,32 @@ export class EarlyTxs {
     this.#limits = limits;
   }
 
-  /** False where it does not come early, or cannot wait. */
+  /** Only a client's transaction waits, and only as long as there is room. */
   add(
     { key, tx, source }: Checking,
     answer: { readonly response: CheckTxResponse; readonly nowMs: number },
-  ): boolean {
-    const { early } = answer.response;
-    if (early === undefined || source.kind === "peer") return false;
+  ): EarlyFate {
+    const { early, bid } = answer.response;
+    if (early === undefined || source.kind === "peer") return { kind: "not-kept" };
     const { sender, sequence } = early;
+    const old = this.#senders.get(sender)?.get(sequence);
+    if (old !== undefined && !outbids(bid, old.bid)) {
+      return { kind: bid === undefined ? "not-kept" : "underpriced" };
+    }
+    if (!this.#hasRoom(tx, old)) return { kind: "not-kept" };
+    if (old !== undefined) this.#take(old);
     const others = this.#senders.get(sender) ?? new Map<bigint, Early>();
-    const isFull =
-      this.#byKey.size >= this.#limits.earlyTxsMax ||
-      this.#bytes + tx.length > this.#limits.earlyBytesMax;
-    if (isFull || others.has(sequence)) return false;
     const sinceMs = source.sinceMs ?? answer.nowMs;
-    const one = { key, tx, sender, sequence, source: { ...source, id: undefined, sinceMs } };
+    const one = { key, tx, sender, sequence, bid, source: { ...source, id: undefined, sinceMs } };
     this.#senders.set(sender, others.set(sequence, one));
     this.#byKey.set(key, one);
     this.#bytes += tx.length;
-    return true;
+    return { kind: "waits", replacedKey: old?.key };
+  }
+
+  #hasRoom(tx: Uint8Array, replaced: Early | undefined): boolean {
+    if (replaced === undefined && this.#byKey.size >= this.#limits.earlyTxsMax) return false;
+    return this.#bytes - (replaced?.tx.length ?? 0) + tx.length <= this.#limits.earlyBytesMax;
   }
 
   /** The one whose turn it is after another has entered the pool. */

@@ -1,4 +1,4 @@
-import type { CheckTxResponse } from "#abci";
+import type { CheckTxResponse, FeeBid } from "#abci";
 import type { PeerId } from "./model.ts";
 
 /** A transaction that the application accepted, waiting for a block. */
@@ -7,6 +7,9 @@ export interface Entry {
   readonly tx: Uint8Array;
   /** What it offers for one unit of gas, rounded down; zero where the application names no fee. */
   readonly price: bigint;
+  readonly fee: bigint;
+  /** Undefined if it cannot be replaced. */
+  readonly bid: FeeBid | undefined;
   readonly sequence: bigint;
   readonly sender: Sender | undefined;
   /** The peer that brought it; nobody where a client did. */

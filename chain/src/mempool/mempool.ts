@@ -1,11 +1,12 @@
 import type { CheckTxResponse } from "#abci";
 import { assert, BytePool, latin1FromBytes, ok, refused, type Result } from "#base";
-import { txKey, txKeys, type Height, type Time } from "#types";
+import { txKey, txKeys, type Height } from "#types";
+import { Admission, type Place } from "./admission.ts";
 import { Checks, type Checking } from "./checks.ts";
-import { createEntry } from "./create-entry.ts";
+import type { Accepted } from "./create-entry.ts";
 import { EarlyTxs } from "./early.ts";
 import { answered, answer, punishment } from "./effects.ts";
-import { senderEventOf, type Entry, type Sender } from "./entry.ts";
+import type { Entry } from "./entry.ts";
 import { HashCache } from "./hash-cache.ts";
 import { createMempoolLimits, type MempoolLimits } from "./limits.ts";
 import type { BlockLimits, MempoolCounters, MempoolEffect, MempoolInput, PeerId } from "./model.ts";
@@ -13,6 +14,7 @@ import { Owing } from "./owing.ts";
 import { Pool } from "./pool.ts";
 import * as refusal from "./refusal.ts";
 import { Relay } from "./relay.ts";
+import { asAccepted } from "./replacement.ts";
 import { Room } from "./room.ts";
 import { Standing } from "./standing.ts";
 import { msFromTime, timeFromMs } from "./times.ts";
@@ -44,6 +46,7 @@ export class Mempool extends Waiting {
   readonly #owing: Owing;
   readonly #early: EarlyTxs;
   readonly #room: Room;
+  readonly #admission: Admission;
   readonly #relay: Relay;
   readonly #standing: Standing;
   readonly #counts: Counts = {
@@ -76,6 +79,7 @@ export class Mempool extends Waiting {
     this.#checks = new Checks({ ...shared, height: options.height });
     this.#owing = new Owing(limits);
     this.#room = new Room({ ...shared, checks: this.#checks });
+    this.#admission = new Admission({ ...shared, room: this.#room });
     this.#relay = new Relay(shared);
     this.#standing = new Standing(limits);
   }
@@ -234,18 +238,19 @@ export class Mempool extends Waiting {
     this.#checks.askAgain(outdated);
   }
 
-  #decide(
-    checking: Checking,
-    check: { readonly response: CheckTxResponse; readonly height: Height; readonly now: Time },
-  ): readonly MempoolEffect[] {
+  #decide(checking: Checking, check: Accepted): readonly MempoolEffect[] {
     const { response } = check;
     const nowMs = msFromTime(check.now);
-    if (!checking.committed && this.#early.add(checking, { response, nowMs })) {
+    const early = checking.committed ? undefined : this.#early.add(checking, { response, nowMs });
+    if (early?.kind === "waits") {
+      if (early.replacedKey !== undefined) this.#cache.remove(early.replacedKey);
       // Whoever sent it need not wait with it.
-      return answered(checking, ok({ ...response, code: 0, codespace: "", log: "" }));
+      return answered(checking, ok(asAccepted(response)));
     }
-    const outcome =
-      response.owed === undefined ? this.#admit(checking, check) : refused(refusal.proofsFull);
+    const isUnderpriced = early?.kind === "underpriced";
+    const outcome = isUnderpriced
+      ? refused(refusal.replacementUnderpriced)
+      : this.#admit(checking, check);
     this.#owing.answered(checking, { response, nowMs });
     return this.#conclude(checking, { outcome, response, nowMs });
   }
@@ -292,49 +297,32 @@ export class Mempool extends Waiting {
     else this.#counts.failed++;
   }
 
-  #admit(
-    checking: Checking,
-    check: { readonly response: CheckTxResponse; readonly height: Height; readonly now: Time },
-  ): Result<CheckTxResponse, refusal.MempoolRefusal> {
-    const { response, height, now } = check;
+  #admit(checking: Checking, check: Accepted): Conclusion["outcome"] {
+    const { response: said, height, now } = check;
+    if (said.owed !== undefined) return refused(refusal.proofsFull);
+    const response = said.replacement === undefined ? said : asAccepted(said);
     if (response.code !== 0) return ok(response);
     if (checking.committed) return refused(refusal.txInCache);
     const gasRefusal = refusal.ofGas(response.gasWanted, this.#block.gasMax);
     if (gasRefusal !== undefined) return refused(gasRefusal);
-    const event = senderEventOf(response);
-    const sender = this.#senderOf(checking.source, event?.sender);
-    const entry = createEntry(checking, { ...check, event, sender });
-    if (sender !== undefined) {
-      const max = sender.named ? this.#limits.senderTxsMax : this.#limits.peerTxsMax;
-      if (sender.entries.length >= max) {
-        return refused(refusal.senderFull({ name: sender.name, max }));
-      }
-    }
-    if (!this.#makeRoom(entry)) return refused(this.#room.full());
-    this.#pool.add(entry);
-    this.#counts.admitted++;
-    if (height < this.#checks.height) this.#checks.enteredLate();
-    this.#relay.admitted(entry, msFromTime(now));
-    if (event !== undefined) for (const next of this.#early.after(event)) this.#checks.add(next);
+    const place = this.#admission.placeOf(checking, { response, height, now });
+    if (place.kind === "refused") return place;
+    this.#enter(place.value, check);
     return ok(response);
   }
 
-  #senderOf(source: Checking["source"], named: string | undefined): Sender | undefined {
-    if (named !== undefined) return this.#pool.sender(named, true);
-    return source.kind === "peer" ? this.#pool.sender(source.peer, false) : undefined;
-  }
-
-  #makeRoom(entry: Entry): boolean {
-    const { txsMax, poolBytesMax } = this.#limits;
-    const bytes = this.#pool.bytes + entry.tx.length;
-    if (this.#pool.size < txsMax && bytes <= poolBytesMax) return true;
-    if (entry.sender?.named !== true) return false;
-    const senderTxs = entry.sender.entries.length;
-    const yielding = this.#pool.yielding({ senderTxs, price: entry.price });
-    if (yielding === undefined || bytes - yielding.tx.length > poolBytesMax) return false;
-    this.#drop(yielding);
-    this.#counts.evicted++;
-    return true;
+  #enter({ entry, replaced, evicted }: Place, { response, height, now }: Accepted): void {
+    this.#pool.add(entry);
+    if (response.replacement !== undefined) this.#pool.moveLaterBehind(entry);
+    const leaving = replaced ?? evicted;
+    if (leaving !== undefined) this.#drop(leaving);
+    if (evicted !== undefined) this.#counts.evicted++;
+    this.#counts.admitted++;
+    if (height < this.#checks.height) this.#checks.enteredLate();
+    this.#relay.admitted(entry, { replaced, nowMs: msFromTime(now) });
+    const { sender, sequence } = entry;
+    if (sender?.named !== true) return;
+    for (const next of this.#early.after({ sender: sender.name, sequence })) this.#checks.add(next);
   }
 
   /** Takes it out of the pool, and lets it be tried again. */

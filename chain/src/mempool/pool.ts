@@ -59,6 +59,15 @@ export class Pool {
     entries.splice(place, 0, entry);
   }
 
+  /** The recheck goes in the pool's order, and would refuse a later sequence that comes first. */
+  moveLaterBehind({ sender, sequence }: Entry): void {
+    for (const later of sender?.entries ?? []) {
+      if (later.sequence <= sequence) continue;
+      this.#entries.delete(later.key);
+      this.#entries.set(later.key, later);
+    }
+  }
+
   remove(entry: Entry): void {
     if (!this.#entries.delete(entry.key)) return;
     entry.gone = true;

@@ -7,6 +7,9 @@
  * - `GAS_NEGATIVE`, `GAS_OVER_BLOCK`: the application asks for gas that no block gives.
  * - `PROOFS_FULL`: its proofs cannot be checked now; too many wait, or its source sent false ones.
  * - `SENDER_FULL`: its sender has as many waiting as one may have.
+ * - `REPLACEMENT_UNDERPRICED`: one with its sequence waits, and it does not offer 10 % more.
+ * - `REPLACEMENT_OVERDRAWS`: its sender could not pay for it and for the others that wait.
+ * - `NOT_REPLACEABLE`: the one that waits with its sequence is in a form that is never replaced.
  */
 export type MempoolRefusalCode =
   | "TX_IN_CACHE"
@@ -16,12 +19,15 @@ export type MempoolRefusalCode =
   | "GAS_NEGATIVE"
   | "GAS_OVER_BLOCK"
   | "PROOFS_FULL"
-  | "SENDER_FULL";
+  | "SENDER_FULL"
+  | "REPLACEMENT_UNDERPRICED"
+  | "REPLACEMENT_OVERDRAWS"
+  | "NOT_REPLACEABLE";
 
 /** A plain value and no `Error`: in a flood, stack traces would cost more than the refusals. */
 export interface MempoolRefusal {
   readonly code: MempoolRefusalCode;
-  /** CometBFT v0.38's words, which its clients look for. */
+  /** CometBFT v0.38's words, or geth's for a replacement, which their clients look for. */
   readonly message: string;
 }
 
@@ -34,6 +40,27 @@ export const proofsFull: MempoolRefusal = {
   code: "PROOFS_FULL",
   message: "its proof cannot be checked at this moment: try again later",
 };
+
+export const replacementUnderpriced: MempoolRefusal = {
+  code: "REPLACEMENT_UNDERPRICED",
+  message: "replacement transaction underpriced",
+};
+
+export const notReplaceable: MempoolRefusal = {
+  code: "NOT_REPLACEABLE",
+  message: "nonce too low: a Cosmos transaction with this nonce waits, and cannot be replaced",
+};
+
+export function replacementOverdraws(sender: {
+  readonly fees: bigint;
+  readonly feesMax: bigint;
+}): MempoolRefusal {
+  const facts = `queued cost ${sender.fees}, overshot ${sender.fees - sender.feesMax}`;
+  return {
+    code: "REPLACEMENT_OVERDRAWS",
+    message: `insufficient funds for gas * price + value: ${facts}`,
+  };
+}
 
 export function mempoolFull(pool: {
   readonly txs: number;

@@ -72,11 +72,15 @@ export class Relay {
     }
   }
 
-  admitted(entry: Entry, nowMs: number): void {
+  admitted(
+    entry: Entry,
+    { replaced, nowMs }: { readonly replaced: Entry | undefined; readonly nowMs: number },
+  ): void {
     if (this.#peers.size === 0) return;
     const { source } = entry;
     for (const peer of this.#peers.values()) {
       if (entry.holders.includes(peer.id)) continue;
+      if (replaced !== undefined && substitute(peer, { entry, replaced })) continue;
       if (source === undefined) this.#push(peer, entry);
       else if (peer.reliance.isTold(source, nowMs)) this.#tell(peer, { entry, nowMs });
     }
@@ -225,6 +229,19 @@ export class Relay {
       }
     }
   }
+}
+
+/**
+ * If the replaced one has not been sent yet, the new one takes its turn: a peer refuses the
+ * sender's later sequences if they come first.
+ */
+function substitute(
+  { push, have }: RelayPeer,
+  { entry, replaced }: { readonly entry: Entry; readonly replaced: Entry },
+): boolean {
+  const queue = [push, have].find((entries) => entries.includes(replaced));
+  if (queue !== undefined) queue[queue.indexOf(replaced)] = entry;
+  return queue !== undefined;
 }
 
 function lackedBy(peer: PeerId, entries: readonly Entry[]): readonly Entry[] {

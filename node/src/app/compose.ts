@@ -66,7 +66,11 @@ const lines: readonly Line[] = [
     create: ({ stake }, version) => createMembershipModule(stake, version),
   },
   { name: "across", version: 1, create: ({ across }) => createAcrossModule(across) },
-  { name: "evm", version: 1, create: ({ contracts }) => createContractsModule(contracts) },
+  {
+    name: "evm",
+    version: 2,
+    create: ({ contracts }, version) => createContractsModule(contracts, version),
+  },
   {
     name: "shielded",
     version: 1,
@@ -101,6 +105,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   [
     "hardening",
     new Map([
+      ["evm", 2],
       ["upgrade", 2],
       ["consensus", 2],
       ["staking", 3],

@@ -1,0 +1,209 @@
+/**
+ * The order in which a proposer tries transactions (chain/docs/adr/016-cpu-meter.md). Those in a
+ * module's own form compete by fee per share of the block, in gas or in CPU units, whichever share
+ * is larger. All others keep their place, and each sender keeps its order. Nothing here is a rule
+ * of the chain: validators check only that the block's meters hold.
+ */
+import { latin1FromBytes, type Work } from "#base";
+import type { BlockRun } from "./block-run.ts";
+import { limits } from "./limits.ts";
+import type { HashedTx } from "./transaction-cache.ts";
+import type { Transaction } from "./transaction.ts";
+
+/** What this node's earlier proposals learned of a transaction that still waits. */
+interface Seen {
+  readonly sinceHeight: bigint;
+  /** It needs at least so many CPU units. */
+  cpuMin: bigint;
+}
+
+/** By the transaction's key. It holds those of the latest offer only. */
+export type OfferHistory = Map<string, Seen>;
+
+export interface Turn {
+  readonly tx: HashedTx;
+  /** The CPU units that it may use; undefined if it has to wait for another block. */
+  readonly cpuMax: bigint | undefined;
+}
+
+interface Candidate {
+  readonly tx: HashedTx;
+  /** In the offer. */
+  readonly place: number;
+  readonly fee: bigint;
+  /** Its gas limit, in CPU units that take the same share of a block. */
+  readonly gasShare: bigint;
+  readonly isMetered: boolean;
+  readonly seen: Seen;
+  /** The next one of its sender. */
+  next: Candidate | undefined;
+}
+
+/** A transaction that was stopped gets so many times more at its next try. */
+const probeGrowth = 4n;
+/** What a try costs even if it is stopped at once. */
+const tryCpuMin = 20_000n;
+
+export class Ranking {
+  readonly #txs: readonly HashedTx[];
+  readonly #run: BlockRun;
+  /** Places of the offer that go to whichever candidate is best. */
+  readonly #ranked = new Set<number>();
+  /** The next candidate of each sender, the best last. */
+  #heads: Candidate[] = [];
+  /** It has waited for long, so it goes first. */
+  #overdue: Candidate | undefined;
+  #place = 0;
+  #current: { readonly candidate: Candidate; readonly cpuMax: bigint | undefined } | undefined;
+  #spare: bigint = limits.proposalCpuSpare;
+  /** Whether a candidate has spent all that the block had left, and did not fit. */
+  #isFull = false;
+
+  private constructor(txs: readonly HashedTx[], run: BlockRun) {
+    this.#txs = txs;
+    this.#run = run;
+  }
+
+  /** @yields a pause */
+  static *create(
+    txs: readonly HashedTx[],
+    { run, history }: { readonly run: BlockRun; readonly history: OfferHistory },
+  ): Work<Ranking> {
+    const ranking = new Ranking(txs, run);
+    const before = new Map(history);
+    history.clear();
+    const lasts = new Map<string, Candidate>();
+    for (const { place, tx, sender, transaction } of yield* competing(txs, run)) {
+      const seen = before.get(tx.key) ?? { sinceHeight: run.height, cpuMin: 0n };
+      history.set(tx.key, seen);
+      const candidate = { tx, place, seen, next: undefined, ...termsOf(transaction, run) };
+      const last = lasts.get(sender);
+      if (last === undefined) ranking.#heads.push(candidate);
+      else last.next = candidate;
+      lasts.set(sender, candidate);
+      ranking.#ranked.add(place);
+    }
+    const [oldest] = ranking.#heads;
+    if (oldest !== undefined && run.height - oldest.seen.sinceHeight >= limits.rankedWaitHeights) {
+      ranking.#overdue = ranking.#heads.shift();
+    }
+    ranking.#heads = ranking.#heads.toSorted(compareRanks);
+    return ranking;
+  }
+
+  /** Undefined when every transaction has had its turn. */
+  next(): Turn | undefined {
+    const follower = this.#current?.candidate.next;
+    if (follower !== undefined) this.#insert(follower);
+    this.#current = undefined;
+    const place = this.#place++;
+    const tx = this.#txs[place];
+    const { cpuLeft } = this.#run;
+    if (tx !== undefined && !this.#ranked.has(place)) return { tx, cpuMax: cpuLeft };
+    const candidate = this.#overdue ?? this.#heads.pop();
+    if (candidate === undefined) return undefined;
+    const isFree = candidate === this.#overdue || !candidate.isMetered;
+    const cpuMax = isFree ? cpuLeft : this.#allowance(candidate);
+    this.#overdue = undefined;
+    this.#current = { candidate, cpuMax };
+    return { tx: candidate.tx, cpuMax };
+  }
+
+  /**
+   * What a transaction needs is known only by running it. It is stopped where it would rank below
+   * the next candidate, as long as the proposal has CPU units to spare for such probes.
+   */
+  #allowance({ fee, gasShare, seen }: Candidate): bigint | undefined {
+    const { cpuLeft } = this.#run;
+    if (seen.cpuMin > cpuLeft) return undefined;
+    const rival = this.#heads.at(-1);
+    const isOpen = this.#isFull || rival === undefined || rival.fee === 0n;
+    if (isOpen && !this.#isFull) return cpuLeft;
+    const fair = isOpen ? gasShare : (fee * shareOf(rival)) / rival.fee;
+    const probe = larger(fair, seen.cpuMin * probeGrowth);
+    // Half of the spare units always stay, so small transactions are reached behind large ones.
+    if (2n * probe <= this.#spare) return probe < cpuLeft ? probe : cpuLeft;
+    return this.#isFull ? undefined : cpuLeft;
+  }
+
+  /** The latest turn's transaction ran. More than its `cpuMax` means that it was taken back. */
+  measured(cpuUsed: bigint): void {
+    const { candidate, cpuMax } = this.#current ?? {};
+    if (candidate === undefined || cpuMax === undefined) return;
+    if (cpuUsed <= cpuMax) {
+      if (this.#isFull) this.#spare -= cpuUsed;
+      return;
+    }
+    candidate.seen.cpuMin = cpuUsed;
+    if (this.#isFull || cpuMax < this.#run.cpuLeft) this.#spare -= larger(cpuMax, tryCpuMin);
+    else this.#isFull = true;
+    // It takes its new rank, and the turn is given again.
+    this.#insert(candidate);
+    this.#current = undefined;
+    this.#place--;
+  }
+
+  #insert(candidate: Candidate): void {
+    let [low, high] = [0, this.#heads.length];
+    while (low < high) {
+      const middle = (low + high) >> 1;
+      if (compareRanks(this.#heads[middle] ?? candidate, candidate) < 0) low = middle + 1;
+      else high = middle;
+    }
+    this.#heads.splice(low, 0, candidate);
+  }
+}
+
+interface Competing {
+  readonly place: number;
+  readonly tx: HashedTx;
+  readonly sender: string;
+  readonly transaction: Transaction;
+}
+
+/**
+ * All transactions of the senders that have one in another form.
+ * @yields a pause
+ */
+function* competing(txs: readonly HashedTx[], run: BlockRun): Work<readonly Competing[]> {
+  const { runner, transactions } = run.environment;
+  if (!txs.some((tx) => transactions.isFormed(tx))) return [];
+  const all: Competing[] = [];
+  const senders = new Set<string>();
+  for (const [place, tx] of txs.entries()) {
+    if (place % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
+    const transaction = runner.peek(tx);
+    const [signer] = transaction?.signers ?? [];
+    if (transaction === undefined || signer === undefined) continue;
+    const sender = latin1FromBytes(signer);
+    if (transaction.formed !== undefined) senders.add(sender);
+    all.push({ place, tx, sender, transaction });
+  }
+  return all.filter(({ sender }) => senders.has(sender));
+}
+
+function termsOf(
+  { fee, formed }: Transaction,
+  { environment }: BlockRun,
+): Pick<Candidate, "fee" | "gasShare" | "isMetered"> {
+  return {
+    fee: fee.coins.find(({ denom }) => denom === environment.chain.denom)?.amount ?? 0n,
+    gasShare: larger(fee.gasLimit / limits.gasPerCpu, 1n),
+    isMetered: formed !== undefined,
+  };
+}
+
+function shareOf({ gasShare, seen }: Candidate): bigint {
+  return larger(gasShare, seen.cpuMin);
+}
+
+/** Negative if `one` ranks lower: it pays less for its share, or as much and came later. */
+function compareRanks(one: Candidate, other: Candidate): number {
+  const difference = one.fee * shareOf(other) - other.fee * shareOf(one);
+  if (difference === 0n) return other.place - one.place;
+  return difference < 0n ? -1 : 1;
+}
+
+function larger(one: bigint, other: bigint): bigint {
+  return one > other ? one : other;
+}
