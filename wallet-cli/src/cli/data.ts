@@ -21,6 +21,15 @@ export function defineData(data: Command): void {
         commands.getRecords(context, { key, isPrefix: own["prefix"] === true, ...placeIn(own) }),
       ),
     );
+  atPlace(data.command("del <key>"))
+    .description("delete a record")
+    .option(...prefix)
+    .action(
+      run(({ commands, context, args: [key = ""], own }) =>
+        commands.deleteRecords(context, { key, isPrefix: own["prefix"] === true, ...placeIn(own) }),
+      ),
+    );
+  defineTransfers(data);
   atPlace(data.command("watch <key>"))
     .description("follow the changes of a record until Ctrl-C")
     .option(...prefix)
@@ -31,6 +40,42 @@ export function defineData(data: Command): void {
         const keys = { key, isPrefix: own["prefix"] === true, ...placeIn(own) };
         return commands.watchRecords(context, keys);
       }),
+    );
+}
+
+const formatsHelp = `
+JSON Lines has one object a line, with keyBase64 or valueBase64 for binary data:
+  {"key": "colour", "value": "red"}
+CSV has a header; "base64" in the optional column encoding marks binary data:
+  key,value
+  colour,red`;
+
+function defineTransfers(data: Command): void {
+  atPlace(data.command("import <file>"))
+    .description("store the records of a file; - is standard input")
+    .option("--format <jsonl|csv>", "the file's format (default: by its content)")
+    .addHelpText("after", formatsHelp)
+    .action(
+      run(({ commands, context, args: [file = ""], own }) =>
+        commands.importRecords(context, { file, format: givenIn(own["format"]), ...placeIn(own) }),
+      ),
+    );
+  atPlace(data.command("export [file]"))
+    .description("write the records of one revision to a file, or to standard output")
+    .option("--prefix <text>", "only keys that begin so")
+    .option("--revision <n>", "an earlier revision (default: the current one)")
+    .option("--format <jsonl|csv>", "the file's format (default: csv for *.csv, else jsonl)")
+    .addHelpText("after", formatsHelp)
+    .action(
+      run(({ commands, context, args: [file = "-"], own }) =>
+        commands.exportRecords(context, {
+          file,
+          prefix: textOf(own["prefix"]),
+          revision: givenIn(own["revision"]),
+          format: givenIn(own["format"]),
+          ...placeIn(own),
+        }),
+      ),
     );
 }
 

@@ -5,6 +5,11 @@ import type { Method } from "./grpc.ts";
 export const dataMethods = {
   put: method("KV/Put", [etcd.putRequestWire, etcd.putResponseWire]),
   range: method("KV/Range", [etcd.rangeRequestWire, etcd.rangeResponseWire]),
+  deleteRange: method("KV/DeleteRange", [
+    etcd.deleteRangeRequestWire,
+    etcd.deleteRangeResponseWire,
+  ]),
+  txn: method("KV/Txn", [etcd.txnRequestWire, etcd.txnResponseWire]),
   watch: method("Watch/Watch", [etcd.watchRequestWire, etcd.watchResponseWire]),
   status: method("Maintenance/Status", [etcd.statusRequestWire, etcd.statusResponseWire]),
 };

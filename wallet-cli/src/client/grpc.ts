@@ -10,6 +10,8 @@ export interface Method<Request, Response> {
   readonly path: string;
   readonly request: Message<Request>;
   readonly response: Message<Response>;
+  /** A larger answer is cancelled with the status `resourceExhausted`. */
+  readonly answerBytesMax?: number;
 }
 
 interface User {
@@ -83,7 +85,9 @@ export class DataNode {
     stream.end(framed(method.request.encode(request)));
     let answer: Response | undefined;
     // To its end: a server takes who cuts off call after call for an attacker, and hangs up.
-    for await (const bytes of this.#messages(stream)) answer ??= method.response.decode(bytes);
+    for await (const bytes of this.#messages(stream, method.answerBytesMax)) {
+      answer ??= method.response.decode(bytes);
+    }
     if (answer === undefined) throw this.#unreachable();
     return answer;
   }
@@ -96,6 +100,27 @@ export class DataNode {
     const stream = this.#open(method.path);
     stream.write(framed(method.request.encode(request)));
     for await (const bytes of this.#messages(stream)) yield method.response.decode(bytes);
+  }
+
+  /**
+   * Sends all requests on one stream without waiting.
+   * @yields the answer to each, in order
+   * @throws ClientError as `call`, also if an answer is missing
+   */
+  async *exchange<Request, Response>(
+    method: Method<Request, Response>,
+    requests: readonly Request[],
+  ): AsyncGenerator<Response> {
+    const stream = this.#open(method.path);
+    stream.setTimeout(timeoutMs, () => stream.close(NGHTTP2_CANCEL));
+    for (const request of requests) stream.write(framed(method.request.encode(request)));
+    stream.end();
+    let answers = 0;
+    for await (const bytes of this.#messages(stream)) {
+      answers++;
+      yield method.response.decode(bytes);
+    }
+    if (answers < requests.length) throw this.#unreachable();
   }
 
   close(): void {
@@ -113,7 +138,7 @@ export class DataNode {
     });
   }
 
-  async *#messages(stream: ClientHttp2Stream): AsyncGenerator<Uint8Array> {
+  async *#messages(stream: ClientHttp2Stream, bytesMax = Infinity): AsyncGenerator<Uint8Array> {
     const told = { status: "", text: "" };
     const note = (headers: IncomingHttpHeaders): void => {
       const { "grpc-status": status, "grpc-message": text } = headers;
@@ -123,9 +148,11 @@ export class DataNode {
     stream.on("response", note);
     stream.on("trailers", note);
     try {
-      yield* framesIn(stream);
+      yield* framesIn(stream, bytesMax);
     } catch (cause) {
-      throw this.#unreachable(cause);
+      if (cause instanceof ClientError) throw cause;
+      // A server that refuses a stream resets it after its status, if requests are still coming.
+      if (told.status === "" || told.status === "0") throw this.#unreachable(cause);
     }
     if (told.status === "") throw this.#unreachable();
     if (told.status === "0") return;
@@ -146,8 +173,15 @@ export class DataNode {
   }
 }
 
+const statuses = { resourceExhausted: "8", unimplemented: "12", unavailable: "14" } as const;
+
+/** Whether the error is a refusal with this gRPC status. */
+export function hasStatus(error: unknown, status: keyof typeof statuses): boolean {
+  return error instanceof ClientError && error.facts["status"] === statuses[status];
+}
+
 /** The server refuses such a request before it does anything, so it can be sent again. */
-function isTokenStale(error: unknown): boolean {
+export function isTokenStale(error: unknown): boolean {
   return error instanceof ClientError && /invalid auth token|auth store is old/.test(error.message);
 }
 
@@ -169,14 +203,25 @@ function remedyFor(failure: unknown): string {
   );
 }
 
-async function* framesIn(stream: ClientHttp2Stream): AsyncGenerator<Uint8Array> {
-  let rest = Buffer.alloc(0);
+async function* framesIn(stream: ClientHttp2Stream, bytesMax: number): AsyncGenerator<Uint8Array> {
+  let chunks: Buffer[] = [];
+  let [length, wanted] = [0, headerBytes];
   for await (const chunk of stream) {
-    rest = Buffer.concat([rest, chunk]);
-    for (let end = endOf(rest); rest.length >= end; end = endOf(rest)) {
-      yield new Uint8Array(rest.subarray(headerBytes, end));
-      rest = rest.subarray(end);
+    chunks.push(chunk);
+    length += chunk.length;
+    // Joined only when a message is whole: a large one comes in thousands of chunks.
+    if (length < wanted) continue;
+    let rest = Buffer.concat(chunks);
+    for (wanted = endOf(rest); rest.length >= wanted; wanted = endOf(rest)) {
+      yield new Uint8Array(rest.subarray(headerBytes, wanted));
+      rest = rest.subarray(wanted);
     }
+    if (wanted > bytesMax) {
+      const message = `the answer has more than ${bytesMax} bytes`;
+      const facts = { status: statuses.resourceExhausted };
+      throw new ClientError({ code: "DATA_REFUSED", message, facts });
+    }
+    [chunks, length] = [[rest], rest.length];
   }
 }
 

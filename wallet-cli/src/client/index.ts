@@ -53,4 +53,5 @@ export {
 export { fetchAdmission, fetchClusters } from "./fetch-clusters.ts";
 export { dataMethods } from "./data-methods.ts";
 export { grantMethods } from "./grant-methods.ts";
-export { DataNode, type Method } from "./grpc.ts";
+export { bulkMethods } from "./bulk-methods.ts";
+export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";

@@ -60,3 +60,6 @@ export {
 } from "./shield/verbs.ts";
 export type { DataPlace } from "./data/on-node.ts";
 export { getRecords, putRecord, watchRecords } from "./data/records.ts";
+export { deleteRecords } from "./data/delete.ts";
+export { exportRecords } from "./data/export.ts";
+export { importRecords } from "./data/import.ts";

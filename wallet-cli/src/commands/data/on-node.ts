@@ -16,25 +16,46 @@ export interface DataPlace {
   readonly user?: string | undefined;
 }
 
+/** For work that outlives one connection. */
+export interface Connection {
+  readonly node: DataNode;
+  /** Replaces `node` by the first endpoint that answers, and signs in there. */
+  reconnect(): Promise<void>;
+}
+
 const endpointDefault = "127.0.0.1:2379";
 
 /** `--endpoint`, else the local network of the home, else etcd's usual port on this machine. */
 export async function onNode<Value>(
   context: Context,
-  options: { readonly place: DataPlace; readonly work: (node: DataNode) => Promise<Value> },
+  options: {
+    readonly place: DataPlace;
+    readonly work: (node: DataNode, connection: Connection) => Promise<Value>;
+  },
 ): Promise<Value> {
   const { place, work } = options;
   const written = place.endpoint ?? findLocalNetwork(context.home)?.etcd ?? endpointDefault;
   const addresses = written.split(",").map((text) => addressFrom(text, place));
-  const node = await connect(addresses, place);
+  const { user: name } = place;
+  // Asked for first: a server closes a connection that stays idle while the user types.
+  const user = name === undefined ? undefined : { name, password: await passwordOf(context, name) };
+  const connection = {
+    node: await connect(addresses, place),
+    async reconnect(): Promise<void> {
+      this.node.close();
+      // The endpoint that failed may still accept connections, so it is tried last.
+      const next = addresses.indexOf(this.node.address) + 1;
+      this.node = await connect([...addresses.slice(next), ...addresses.slice(0, next)], place);
+      if (user !== undefined) await this.node.signIn(user);
+    },
+  };
   try {
-    const { user: name } = place;
-    if (name !== undefined) await node.signIn({ name, password: await passwordOf(context, name) });
-    return await work(node);
+    if (user !== undefined) await connection.node.signIn(user);
+    return await work(connection.node, connection);
   } catch (error) {
     throw explained(error);
   } finally {
-    node.close();
+    connection.node.close();
   }
 }
 

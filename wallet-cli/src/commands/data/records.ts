@@ -5,13 +5,8 @@ import { dataMethods, type DataNode } from "#client";
 import type { Result } from "#render";
 import { CommandError } from "../command-error.ts";
 import type { Context } from "../context.ts";
+import { rangeOf, type Keys } from "./key-range.ts";
 import { isDryRun, onNode, type DataPlace } from "./on-node.ts";
-
-interface Keys extends DataPlace {
-  readonly key: string;
-  /** All keys that begin so. */
-  readonly isPrefix: boolean;
-}
 
 export async function putRecord(
   context: Context,
@@ -29,7 +24,7 @@ export async function putRecord(
   });
 }
 
-export async function getRecords(context: Context, keys: Keys): Promise<void> {
+export async function getRecords(context: Context, keys: Keys & DataPlace): Promise<void> {
   const request = { ...etcd.rangeRequestWire.empty(), ...rangeOf(keys) };
   const { kvs } = await onNode(context, {
     place: keys,
@@ -48,7 +43,7 @@ export async function getRecords(context: Context, keys: Keys): Promise<void> {
 }
 
 /** Until it is interrupted; one line for each change, with `--json` one object. */
-export async function watchRecords(context: Context, keys: Keys): Promise<void> {
+export async function watchRecords(context: Context, keys: Keys & DataPlace): Promise<void> {
   const createRequest = { ...etcd.watchCreateRequestWire.empty(), ...rangeOf(keys) };
   const request = { ...etcd.watchRequestWire.empty(), createRequest };
   const work = async (node: DataNode): Promise<void> => {
@@ -68,22 +63,6 @@ function changeOf({ type, kv = etcd.keyValueWire.empty() }: etcd.Event): Result 
   };
 }
 
-function rangeOf({ key, isPrefix }: Keys): Pick<etcd.RangeRequest, "key" | "rangeEnd"> {
-  const first = bytesFromText(key);
-  // Of the empty prefix: from the first key there can be, without an end.
-  if (isPrefix && key === "") return { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
-  return { key: first, rangeEnd: isPrefix ? afterPrefix(first) : new Uint8Array() };
-}
-
-/** The first key behind all that begin so; without an end where none is. */
-function afterPrefix(prefix: Uint8Array): Uint8Array {
-  const last = prefix.findLastIndex((byte) => byte < 0xff);
-  if (last < 0) return Uint8Array.of(0);
-  const next = prefix.slice(0, last + 1);
-  next[last] = (next[last] ?? 0) + 1;
-  return next;
-}
-
 function recordJson(record: etcd.KeyValue): Readonly<Record<string, string>> {
   const { key, value, createRevision, modRevision, version } = record;
   return {
@@ -96,7 +75,7 @@ function recordJson(record: etcd.KeyValue): Readonly<Record<string, string>> {
 }
 
 /** As text where it is text; other bytes go by another name. */
-function bytesJson(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
+export function bytesJson(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
   const text = textIn(bytes);
   return text === undefined ? { [`${name}Base64`]: base64FromBytes(bytes) } : { [name]: text };
 }
@@ -106,7 +85,7 @@ export function shown(bytes: Uint8Array): string {
   return textIn(bytes) ?? `base64:${base64FromBytes(bytes)}`;
 }
 
-function textIn(bytes: Uint8Array): string | undefined {
+export function textIn(bytes: Uint8Array): string | undefined {
   try {
     return textFromBytes(bytes);
   } catch {

@@ -1,0 +1,107 @@
+/** `pyralog data import`: the whole file is checked first, so that a bad line changes nothing. */
+import type { FileHandle } from "node:fs/promises";
+import { ChainError } from "@pyralog/chain/base";
+import { usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { roundsOf } from "./batches.ts";
+import { formatFrom, type FileRecord, type Format } from "./file-record.ts";
+import { openInput, textOf } from "./input-file.ts";
+import { readJsonLines } from "./json-lines.ts";
+import { onNode, type Connection, type DataPlace } from "./on-node.ts";
+import { createProgress, recordsText } from "./progress.ts";
+import { RecordWriter } from "./record-writer.ts";
+
+interface Source {
+  readonly handle: FileHandle;
+  readonly name: string;
+  /** Undefined if the content is to show it. */
+  readonly format: Format | undefined;
+}
+
+export async function importRecords(
+  context: Context,
+  asked: DataPlace & { readonly file: string; readonly format: string | undefined },
+): Promise<void> {
+  const { file, user } = asked;
+  const format = formatFrom(asked.format);
+  if (file === "-" && user !== undefined && context.options.passwordFile === undefined) {
+    throw usage("standard input has the records; give the password with --password-file");
+  }
+  const handle = await openInput(file);
+  try {
+    const source = { handle, name: file === "-" ? "standard input" : file, format };
+    const total = await check(context, source);
+    if (context.options.dryRun === true) {
+      const text = `would import ${recordsText(total)}; nothing was sent (--dry-run)`;
+      return context.output.answer({ json: { dryRun: true, records: total }, text });
+    }
+    const revision = await onNode(context, {
+      place: asked,
+      work: (_, connection) => send(context, { source, total, connection }),
+    });
+    context.output.answer({
+      json: { records: total, revision: total === 0 ? null : String(revision) },
+      text: `${recordsText(total)} imported${total === 0 ? "" : ` (revision ${revision})`}`,
+    });
+  } finally {
+    await handle.close();
+  }
+}
+
+async function* recordsIn({ handle, name, format }: Source): AsyncGenerator<FileRecord> {
+  const { value: start = "" } = await textOf(handle, name).next();
+  const texts = textOf(handle, name);
+  if ((format ?? (/^\s*[[{]/.test(start) ? "jsonl" : "csv")) === "jsonl") {
+    yield* readJsonLines(texts, name);
+  } else {
+    const { readCsv } = await import("./csv.ts");
+    yield* readCsv(texts, { name, start });
+  }
+}
+
+/** Returns the number of records. */
+async function check({ output }: Context, source: Source): Promise<number> {
+  const report = createProgress(output, "Checked");
+  let done = 0;
+  for await (const round of roundsOf(recordsIn(source))) {
+    done += round.length;
+    report({ done });
+  }
+  return done;
+}
+
+/** Returns the revision of the last batch. */
+async function send(
+  { output }: Context,
+  work: { readonly source: Source; readonly total: number; readonly connection: Connection },
+): Promise<bigint> {
+  const { source, total, connection } = work;
+  const writer = new RecordWriter(connection);
+  if (!(await writer.open())) output.say("This server has no bulk stream; using transactions.");
+  const report = createProgress(output, "Imported");
+  let done = 0;
+  for await (const round of roundsOf(recordsIn(source))) {
+    try {
+      await writer.write(round);
+    } catch (error) {
+      throw interrupted(error, { batch: writer.failed, done });
+    }
+    done += round.length;
+    report({ done, total });
+  }
+  return writer.revision;
+}
+
+function interrupted(
+  cause: unknown,
+  { batch, done }: { readonly batch: readonly FileRecord[]; readonly done: number },
+): unknown {
+  if (!(cause instanceof ChainError)) return cause;
+  const lines = batch.map(({ line }) => line);
+  const [first, last] = [Math.min(...lines), Math.max(...lines)];
+  const place = first === last ? `line ${first}` : `lines ${first} to ${last}`;
+  const message =
+    `${cause.message} (in the batch of ${place}). The first ${recordsText(done)} and perhaps ` +
+    "some later ones are stored; importing the file again is safe";
+  return new ChainError({ code: cause.code, message, facts: cause.facts, cause });
+}

@@ -1,0 +1,103 @@
+/** Writes the records of an import: over the bulk stream, or as transactions to a plain etcd. */
+import { etcd } from "@pyralog/chain/codec";
+import { bulkMethods, dataMethods, hasStatus } from "#client";
+import { batchesOf } from "./batches.ts";
+import type { FileRecord } from "./file-record.ts";
+import type { Connection } from "./on-node.ts";
+import { fetchBorders, isAcrossPartitions } from "./partitions.ts";
+import { withRetries } from "./retry.ts";
+
+type Batch = readonly FileRecord[];
+
+const bulkPutsMax = 4096;
+/** etcd's default `--max-txn-ops`. */
+const txnPutsMax = 128;
+/** A cluster has no more partitions, so no more splits can interrupt a round. */
+const splitsMax = 32;
+
+export class RecordWriter {
+  /** Of the last acknowledged batch. */
+  revision = 0n;
+  readonly #connection: Connection;
+  /** Undefined for a plain etcd. */
+  #stream: { readonly client: bigint; readonly borders: readonly Uint8Array[] } | undefined;
+  /** Of the last acknowledged batch of this client. */
+  #sequence = 0n;
+  #pending: Batch[] = [];
+
+  constructor(connection: Connection) {
+    this.#connection = connection;
+  }
+
+  /** Returns whether the server has the bulk stream. */
+  async open(): Promise<boolean> {
+    const { node } = this.#connection;
+    try {
+      const request = { kind: etcd.idKind.session, count: 1 };
+      const { first: client } = await node.call(bulkMethods.allocateIds, request);
+      this.#stream = { client, borders: await fetchBorders(node) };
+      this.#sequence = 0n;
+    } catch (error) {
+      if (!hasStatus(error, "unimplemented")) throw error;
+    }
+    return this.#stream !== undefined;
+  }
+
+  /** After a failure: the first batch that was not acknowledged. */
+  get failed(): Batch {
+    return this.#pending[0] ?? [];
+  }
+
+  /** Resolves when all records are durable. */
+  async write(records: Batch): Promise<void> {
+    this.#cut(records);
+    for (let splits = 0; ; splits++) {
+      try {
+        return await withRetries(this.#connection, () => this.#send());
+      } catch (error) {
+        if (!isAcrossPartitions(error) || splits === splitsMax) throw error;
+        // A new client, so that no batch of the old cut can fill a gap in the sequence later.
+        await this.open();
+        this.#cut(this.#pending.flat());
+      }
+    }
+  }
+
+  #cut(records: Batch): void {
+    const putsMax = this.#stream === undefined ? txnPutsMax : bulkPutsMax;
+    this.#pending = [...batchesOf(records, { borders: this.#stream?.borders ?? [], putsMax })];
+  }
+
+  async #send(): Promise<void> {
+    const { node } = this.#connection;
+    if (this.#stream === undefined) {
+      for (const batch of this.#pending.slice()) {
+        this.#acknowledge((await node.call(dataMethods.txn, txnFrom(batch))).header);
+      }
+      return;
+    }
+    const { client } = this.#stream;
+    const requests = this.#pending.map((batch, index) => ({
+      client,
+      sequence: this.#sequence + BigInt(index + 1),
+      puts: batch.map(({ key, value }) => ({ key, value, lease: 0n })),
+    }));
+    for await (const { header } of node.exchange(bulkMethods.ingest, requests)) {
+      this.#acknowledge(header);
+    }
+  }
+
+  #acknowledge(header: etcd.ResponseHeader | undefined): void {
+    this.#pending.shift();
+    this.#sequence++;
+    this.revision = header?.revision ?? this.revision;
+  }
+}
+
+function txnFrom(batch: Batch): etcd.TxnRequest {
+  const success = batch.map(({ key, value }) => ({
+    ...etcd.requestOpWire.empty(),
+    requestPut: { ...etcd.putRequestWire.empty(), key, value },
+  }));
+  return { compare: [], success, failure: [] };
+}

@@ -1,0 +1,29 @@
+/** Long transfers outlive a leader election, a lost connection and an expired token. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { ClientError, hasStatus, isTokenStale } from "#client";
+import type { Connection } from "./on-node.ts";
+
+const triesMax = 8;
+const pauseStepMs = 500;
+
+/** `work` must be safe to repeat. Between two tries, the endpoints are connected to anew. */
+export async function withRetries<Value>(
+  connection: Connection,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  for (let tries = 1; ; tries++) {
+    try {
+      if (tries > 1) await connection.reconnect();
+      return await work();
+    } catch (error) {
+      if (tries === triesMax || !isTransient(error)) throw error;
+      if (tries > 1) await sleep((tries - 1) * pauseStepMs);
+    }
+  }
+}
+
+function isTransient(error: unknown): boolean {
+  const isLost = error instanceof ClientError && error.code === "NODE_UNREACHABLE";
+  const isBusy = error instanceof ClientError && error.message.includes("too many requests");
+  return isLost || isBusy || hasStatus(error, "unavailable") || isTokenStale(error);
+}
