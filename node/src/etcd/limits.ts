@@ -36,8 +36,8 @@ export const etcdLimits = {
   outside: {
     connectMsMax: 2000,
     answerMsMax: 5000,
-    /** How long a start waits for it, and how often it looks. */
-    startMsMax: 7000,
+    /** How long a call waits for a member that can answer, and how often it looks. */
+    callMsMax: 7000,
     retryMs: 500,
     /** How often ids are reserved in vain, because others reserve some at the same time. */
     swapsMax: 50,

@@ -1,8 +1,10 @@
 /** How a node finds its way into an etcd elsewhere: over real sockets, to servers of this test. */
 import assert from "node:assert/strict";
+import dns from "node:dns";
 import { createServer as createHttpServer } from "node:http";
-import { createServer as createHttp2Server } from "node:http2";
-import type { Server } from "node:net";
+import { connect, createServer as createHttp2Server } from "node:http2";
+import { createServer, type Server } from "node:net";
+import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -26,6 +28,7 @@ import {
 
 type Options = Parameters<typeof openOutside>[0];
 type Outside = Awaited<ReturnType<typeof openOutside>>;
+type Refusal = readonly [status: number, message: string] | undefined;
 
 const prefix = "/pyralog/";
 const nowhere = "http://127.0.0.1:1";
@@ -36,6 +39,7 @@ const certificates = { certificate: serverCertificate, key: serverKey };
 describe("an etcd that runs elsewhere", () => {
   const closing: (() => Promise<void> | void)[] = [];
   afterEach(async () => {
+    mock.restoreAll();
     for (const close of closing.splice(0).toReversed()) await close();
   });
 
@@ -120,6 +124,72 @@ describe("an etcd that runs elsewhere", () => {
     await assert.rejects(take(), { code: "ETCD_UNREACHABLE" });
     await anEtcd({ backend: one.backend, port: other.port });
     await take();
+  });
+
+  /** A member that refuses some calls, and passes the others on. */
+  async function aMember(port: number, refuse: (path: string) => Refusal): Promise<string> {
+    const upstream = connect(`http://127.0.0.1:${port}`).on("error", () => undefined);
+    const member = createHttp2Server().on("stream", (stream, headers) => {
+      stream.on("error", () => undefined);
+      const [status, message] = refuse(headers[":path"] ?? "") ?? [];
+      if (status !== undefined) {
+        stream.respond({ "grpc-status": status, "grpc-message": message }, { endStream: true });
+        return;
+      }
+      const passed = stream.pipe(upstream.request(headers)).on("error", () => undefined);
+      stream.respond({ "content-type": "application/grpc" }, { waitForTrailers: true });
+      stream.on("wantTrailers", () => stream.sendTrailers({ "grpc-status": "0" }));
+      passed.pipe(stream);
+    });
+    closing.push(
+      () => void member.close(),
+      () => upstream.destroy(),
+    );
+    return `http://127.0.0.1:${await listening(member)}`;
+  }
+
+  it("passes over a learner and a member without a leader", async () => {
+    const { port } = await anEtcd();
+    const learner = await aMember(port, (path) =>
+      path.endsWith("/Status") ? undefined : [9, "etcdserver: rpc not supported for learner"],
+    );
+    const leaderless = await aMember(port, () => [14, "etcdserver: no leader"]);
+    await open([learner, leaderless, `http://127.0.0.1:${port}`]);
+    assert.match((await refusal([learner]))[1], /it is a learner/);
+  });
+
+  it("waits out an election, and renews a token, in the middle of its work", async () => {
+    const { port } = await anEtcd();
+    const refusals: Refusal[] = [];
+    const { ids } = await open([await aMember(port, () => refusals.shift())]);
+    const noLeader = [14, "etcdserver: no leader"] as const;
+    refusals.push(noLeader, noLeader, noLeader, [16, "etcdserver: invalid auth token"]);
+    await ids.allocateIds({ kind: etcd.idKind.timestamp, count: 1 });
+    assert.deepEqual(refusals, []);
+  });
+
+  it("needs no right to ask for the status", async () => {
+    const { port } = await anEtcd();
+    const strict = await aMember(port, (path) =>
+      path.includes("Maintenance") ? [7, "etcdserver: permission denied"] : undefined,
+    );
+    await open([strict]);
+  });
+
+  it("passes over a member that hangs, but not one whose name resolves slowly", async () => {
+    const { port } = await anEtcd();
+    const hanging = createServer((socket) => socket.on("error", () => undefined).resume());
+    closing.push(() => void hanging.close());
+    const first = `http://127.0.0.1:${await listening(hanging)}`;
+    const { lookup } = dns;
+    mock.method(dns, "lookup", (...asked: [string, dns.LookupAllOptions, () => void]) => {
+      setTimeout(() => lookup("127.0.0.1", asked[1], asked[2]), 2200);
+    });
+    await Promise.all([
+      open([first, `http://127.0.0.1:${port}`]),
+      open([`http://etcd_1.test.:${port}`]),
+    ]);
+    assert.ok(!said.some((line) => line.startsWith("waiting")));
   });
 
   it("is waited for, with a word on it", async () => {

@@ -1,6 +1,8 @@
 /** Calls methods of a gRPC server, one request and one answer each. */
+import dns from "node:dns";
 import { connect, constants, type ClientHttp2Session, type IncomingHttpHeaders } from "node:http2";
 import type { SecureClientSessionOptions } from "node:http2";
+import type { LookupFunction } from "node:net";
 import type { Message } from "@pyralog/chain/codec";
 import { framed, MessageReader } from "./message-reader.ts";
 import { GrpcError, statusCode } from "./status.ts";
@@ -11,7 +13,9 @@ export interface GrpcClientOptions {
   readonly tls?: SecureClientSessionOptions;
   /** Says who asks, where the server wants to know. */
   readonly token?: string;
-  /** How long the connection may take. */
+  /** Headers that every call carries. */
+  readonly metadata?: Readonly<Record<string, string>>;
+  /** How long the server may take to show that it speaks HTTP/2, once its name is resolved. */
   readonly connectMsMax?: number;
   /** How long each answer may take; longer than the server needs unless given. */
   readonly answerMsMax?: number;
@@ -28,27 +32,42 @@ const answerBytesMax = 4 * 1024 * 1024;
 
 export class GrpcClient {
   readonly #session: ClientHttp2Session;
-  readonly #identity: { readonly token?: string };
+  readonly #metadata: Readonly<Record<string, string>>;
+  readonly #connected: Promise<void>;
+  readonly #giveUp: NodeJS.Timeout;
   readonly #answerMsMax: number;
   #failure: Error | undefined;
 
   constructor(options: GrpcClientOptions) {
     const { url, tls, token, connectMsMax = patienceMs, answerMsMax = patienceMs } = options;
     this.#answerMsMax = answerMsMax;
-    this.#session = connect(url, tls);
-    this.#identity = token === undefined ? {} : { token };
+    this.#metadata = { ...options.metadata, ...(token === undefined ? {} : { token }) };
+    let isResolving = false;
+    this.#giveUp = setTimeout(() => {
+      if (!isResolving) this.#session.destroy(timeout(`no connection in ${connectMsMax} ms`));
+    }, connectMsMax);
+    // The resolver has time limits of its own.
+    const lookup: LookupFunction = (...[name, wanted, done]) => {
+      isResolving = true;
+      dns.lookup(name, wanted, (...found) => {
+        isResolving = false;
+        if (!this.#session.destroyed) this.#giveUp.refresh();
+        done(...found);
+      });
+    };
+    this.#session = connect(url, { ...serverNameOf(url), ...tls, lookup });
     this.#session.on("error", (error) => {
       this.#failure = error;
     });
-    // A call cannot give up by itself before there is a connection.
-    const giveUp = setTimeout(() => {
-      this.#session.destroy(new Error(`no connection in ${connectMsMax} ms`));
-    }, connectMsMax);
-    const calm = (): void => clearTimeout(giveUp);
-    this.#session.once("connect", calm).once("close", calm);
+    // Not `connect`: the system accepts connections also for a server that hangs.
+    this.#connected = new Promise((resolve) => {
+      this.#session.once("remoteSettings", () => resolve(clearTimeout(this.#giveUp)));
+    });
+    this.#session.once("close", () => clearTimeout(this.#giveUp));
   }
 
   close(): void {
+    clearTimeout(this.#giveUp);
     this.#session.destroy();
   }
 
@@ -89,7 +108,7 @@ export class GrpcClient {
         ":path": path,
         "content-type": "application/grpc",
         te: "trailers",
-        ...this.#identity,
+        ...this.#metadata,
       });
       let headers: IncomingHttpHeaders = {};
       const note = (more: IncomingHttpHeaders): void => {
@@ -99,8 +118,22 @@ export class GrpcClient {
       stream.on("data", (chunk: Uint8Array) => reader.push(chunk));
       stream.on("error", fail);
       stream.on("close", () => (headers["grpc-status"] === undefined ? fail() : resolve(headers)));
-      stream.setTimeout(this.#answerMsMax, () => stream.close(constants.NGHTTP2_CANCEL));
+      const giveUp = (): void => {
+        fail(timeout(`no answer in ${this.#answerMsMax} ms`));
+        stream.close(constants.NGHTTP2_CANCEL);
+      };
+      void this.#connected.then(() => stream.setTimeout(this.#answerMsMax, giveUp));
       stream.end(request);
     });
   }
+}
+
+function timeout(message: string): Error {
+  return Object.assign(new Error(message), { name: "TimeoutError" });
+}
+
+/** Go refuses a TLS server name with a trailing dot (RFC 6066 §3), and Node would send it. */
+function serverNameOf(url: string): { readonly servername?: string } {
+  const { hostname } = new URL(url);
+  return hostname.endsWith(".") ? { servername: hostname.slice(0, -1) } : {};
 }

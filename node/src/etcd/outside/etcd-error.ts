@@ -3,7 +3,7 @@ import { ChainError } from "@pyralog/chain/base";
 import { type GrpcError, statusCode } from "../grpc/index.ts";
 
 /**
- * - `ETCD_UNREACHABLE`: nothing answers, or only members without a leader; it may pass.
+ * - `ETCD_UNREACHABLE`: nothing answers but learners and members without a leader; it may pass.
  * - `ETCD_UNSUITABLE`: what answers is no etcd, or one that is too old.
  * - `ETCD_CERTIFICATE`: one side does not accept what the other shows, or speaks no TLS.
  * - `ETCD_CREDENTIALS`: it does not take the user or the password, or wants one.
@@ -36,7 +36,7 @@ interface Place {
 
 /** One endpoint's failure. What went wrong on the way there is known by the system's codes. */
 export function etcdErrorFrom(error: GrpcError, { endpoint, prefix }: Place): EtcdError {
-  const isRefusal = error.code === "REFUSED" && error.status !== statusCode.unavailable;
+  const isRefusal = error.code === "REFUSED" && !isOfOneMember(error);
   const reason = isRefusal ? error.message : reasonOf(error);
   const { code, problem, remedy } = isRefusal
     ? explainRefusal(error, prefix)
@@ -47,6 +47,13 @@ export function etcdErrorFrom(error: GrpcError, { endpoint, prefix }: Place): Et
     facts: { endpoint, reason },
     cause: error,
   });
+}
+
+/** Another member may answer, or this one later. */
+function isOfOneMember({ status, message }: GrpcError): boolean {
+  const { unavailable, deadlineExceeded, cancelled } = statusCode;
+  const isPassing = status === unavailable || status === deadlineExceeded || status === cancelled;
+  return isPassing || /for learner|too many requests|context deadline exceeded/.test(message);
 }
 
 /** Of all endpoints together: what somebody has to mend comes before what may pass. */
@@ -77,6 +84,14 @@ const failures: readonly (readonly [RegExp, Explanation])[] = [
       code: "ETCD_UNREACHABLE",
       problem: "what listens there hangs up",
       remedy: "start etcd anew, or write https:// into cluster.endpoints if it wants TLS",
+    },
+  ],
+  [
+    /for learner/,
+    {
+      code: "ETCD_UNREACHABLE",
+      problem: "it is a learner",
+      remedy: "promote it, or write the voting members into cluster.endpoints too",
     },
   ],
   [

@@ -44,11 +44,15 @@ export interface OutsideCluster {
 
 /** @throws EtcdError, ClusterError */
 export async function openOutside(options: OutsideOptions): Promise<OutsideCluster> {
-  const { access, node, clock, log } = options;
-  const outside = new OutsideEtcd(access);
+  const { access, node, clock, timers, log } = options;
+  const waiting = ({ message }: EtcdError): void => {
+    const facts = { reason: message, secondsMax: etcdLimits.outside.callMsMax / 1000 };
+    log.write("warn", "waiting for the etcd that keeps the data", facts);
+  };
+  const outside = new OutsideEtcd(access, { clock, timers, waiting });
   try {
-    const version = await versionOf(outside, options);
-    assertKnown(version, access);
+    const version = await versionOf(outside);
+    if (version !== undefined) assertKnown(version, access);
     const reservations = new EtcdReservations({ etcd: outside, key: `${access.prefix}ids` });
     const ids = new OutsideIds({ reservations, clock });
     const session = await ids.allocateIds({ kind: etcd.idKind.session, count: 1 });
@@ -67,27 +71,13 @@ export async function openOutside(options: OutsideOptions): Promise<OutsideClust
   }
 }
 
-/** Waits for one that does not answer yet, as long as etcd's own clients would. */
-async function versionOf(
-  outside: OutsideEtcd,
-  { clock, timers, log }: OutsideOptions,
-): Promise<string> {
-  const { startMsMax, retryMs } = etcdLimits.outside;
-  const endMs = clock.monotonicMs() + startMsMax;
-  for (let isFirst = true; ; isFirst = false) {
-    try {
-      return (await outside.call(statusMethod, {})).version;
-    } catch (error) {
-      const mayPass = error instanceof EtcdError && error.code === "ETCD_UNREACHABLE";
-      if (!mayPass || clock.monotonicMs() >= endMs) throw error;
-      if (isFirst) {
-        const facts = { reason: error.message, secondsMax: startMsMax / 1000 };
-        log.write("warn", "waiting for the etcd that keeps the data", facts);
-      }
-    }
-    await new Promise<void>((resolve) => {
-      timers.after(retryMs, resolve);
-    });
+/** Undefined where only root may ask for it, as in etcd 3.6.5. */
+async function versionOf(outside: OutsideEtcd): Promise<string | undefined> {
+  try {
+    return (await outside.call(statusMethod, {})).version;
+  } catch (error) {
+    if (error instanceof EtcdError && error.code === "ETCD_PERMISSION") return undefined;
+    throw error;
   }
 }
 

@@ -25,6 +25,18 @@ describe("what keeps a node from an outside etcd", () => {
     ["nobody listens", broken("ECONNREFUSED"), "ETCD_UNREACHABLE", /start it.*endpoints/],
     ["no leader", refused(statusCode.unavailable, "no leader"), "ETCD_UNREACHABLE", /no leader/],
     [
+      "a learner",
+      refused(statusCode.failedPrecondition, "rpc not supported for learner"),
+      "ETCD_UNREACHABLE",
+      /promote it/,
+    ],
+    [
+      "a late member",
+      refused(statusCode.unknown, "context deadline exceeded"),
+      "ETCD_UNREACHABLE",
+      /deadline/,
+    ],
+    [
       "a stranger's certificate",
       broken("SELF_SIGNED_CERT_IN_CHAIN"),
       "ETCD_CERTIFICATE",
