@@ -3,7 +3,7 @@ import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
 import { createNativeCrypto, secp256k1Address } from "@pyralog/chain/crypto";
-import { showAgent } from "@pyralog/node/commands";
+import { importAgent, rotateAgent, showAgent } from "@pyralog/node/commands";
 import {
   createAgentKey,
   lineFromMistake,
@@ -51,6 +51,45 @@ describe("an agent's key file", () => {
     assert.equal(await showAgent(made.home), other);
   });
 
+  const keyNow = (): AgentKey => {
+    const loaded = loadAgentKey(path);
+    assert.ok(loaded.kind === "ok");
+    return loaded.value;
+  };
+
+  it("keeps the old keys when it is rotated, and the account where that is asked for", async () => {
+    const told = await rotateAgent({ home: made.home });
+    assert.ok(told.includes(`pyralog cluster agent ${await showAgent(made.home)}`));
+    const second = keyNow();
+    assert.notDeepEqual(second.account, key.account);
+    await rotateAgent({ home: made.home, keepAccount: true });
+    const third = keyNow();
+    assert.deepEqual(third.account, second.account);
+    assert.notDeepEqual(third.encryption, second.encryption);
+    assert.deepEqual(
+      third.retired.map(({ encryption }) => encryption),
+      [second.encryption, key.encryption],
+    );
+    assert.equal(statSync(path).mode & 0o777, 0o600);
+  });
+
+  it("imports the keys of another file as retired ones, once", async () => {
+    const [other, file] = [createAgentKey(), `${path}.other`];
+    saveAgentKey(file, other);
+    await importAgent({ home: made.home, file });
+    assert.match(await importAgent({ home: made.home, file }), /already/);
+    const { account, encryption } = other;
+    assert.deepEqual(keyNow(), { ...key, retired: [{ account, encryption }] });
+  });
+
+  it("AGENT_KEYS_TOO_MANY: drops no retired key by itself", async () => {
+    rmSync(path);
+    saveAgentKey(path, { ...key, retired: Array.from({ length: 32 }, () => key) });
+    const before = keyNow();
+    await assert.rejects(rotateAgent({ home: made.home }), { code: "AGENT_KEYS_TOO_MANY" });
+    assert.deepEqual(keyNow(), before);
+  });
+
   it("KEY_FILE_INVALID: half of another key, no secret, or something else, never shown", () => {
     const text = readFileSync(path, "utf8");
     const zero = new Uint8Array(65);
@@ -61,6 +100,8 @@ describe("an agent's key file", () => {
       text.replace("PrivKeyX25519", "PrivKeyEd25519"),
       text.replace(/"value": "[^"]+"/, '"value": "!"'),
       "{}",
+      text.replace("{", '{"retired": [{}],'),
+      text.replace("{", '{"retired": 1,'),
     ];
     for (const other of others) {
       writeFileSync(path, other);

@@ -73,6 +73,11 @@ describe("the service of grants", () => {
     await backend.propose({ authEnable: {} });
     await assert.rejects(grant("a/"), { code: "USER_EMPTY" });
     await assert.rejects(ask("Grants", [etcd.grantsRequestWire, {}]), { code: "USER_EMPTY" });
+    await assert.rejects(ask("InDoubt", [etcd.inDoubtRequestWire, {}]), { code: "USER_EMPTY" });
+    const resolving = { id: 1n, resolution: etcd.resolution.abort };
+    await assert.rejects(ask("Resolve", [etcd.resolveRequestWire, resolving]), {
+      code: "USER_EMPTY",
+    });
     await assert.rejects(ask("SkipBlocks", [etcd.skipBlocksRequestWire, {}]), {
       code: "USER_EMPTY",
     });

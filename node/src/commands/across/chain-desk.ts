@@ -32,6 +32,8 @@ export interface DeskParts {
 
 /** How often the registry is asked until it names the agent. */
 const heightsPerLook = 10n;
+/** Another member's node may be a little further than this one. */
+const heightsAheadMax = 10n;
 /** Nanoseconds: some blocks. */
 const longAgo = 10_000_000_000n;
 
@@ -44,6 +46,7 @@ export class ChainDesk {
   #operator = "";
   #sender: AnswerSender | undefined;
   #isLooking = false;
+  #isAhead = false;
   /** What the log said last about the registry. */
   #complaint = "";
 
@@ -68,6 +71,7 @@ export class ChainDesk {
       // Whoever is told of a height takes it for the newest.
       if (this.#isLongAgo(event.block.header.time)) return;
       const { height } = event;
+      this.#checkAhead(height);
       if (this.#operator !== "") return tell({ kind: "height", height });
       if (looked !== undefined && height - looked < heightsPerLook) return;
       looked = height;
@@ -96,6 +100,17 @@ export class ChainDesk {
   #isLongAgo(time: bigint): boolean {
     const { node, clock } = this.#parts;
     return node.sync.catchingUp && clock.now() - time > longAgo;
+  }
+
+  /** Data of another chain, or from after the exported height, would miss outcomes in silence. */
+  #checkAhead(chainHeight: bigint): void {
+    const clusterHeight = this.#status?.height ?? 0n;
+    const wasAhead = this.#isAhead;
+    this.#isAhead = clusterHeight > chainHeight + heightsAheadMax;
+    if (!this.#isAhead || wasAhead) return;
+    const remedy = "if the chain began anew, restore a backup from before its first height";
+    const message = "the cluster's data has followed heights that this chain has not reached";
+    this.#parts.log.write("error", message, { clusterHeight, chainHeight, remedy });
   }
 
   async #read(from: bigint): Promise<HeightsRead> {
@@ -148,7 +163,7 @@ export class ChainDesk {
   #complain(naming: readonly string[]): void {
     const { log } = this.#parts;
     const operators = naming.slice(0, 16).join(" ");
-    const hasTakenPart = this.#status?.cluster !== undefined || this.#status?.isBehind === true;
+    const hasTakenPart = this.#status?.height !== undefined;
     const complaint = operators === "" && hasTakenPart ? "unnamed" : operators;
     if (complaint === this.#complaint) return;
     this.#complaint = complaint;

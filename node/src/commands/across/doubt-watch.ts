@@ -5,7 +5,8 @@ import type { Log } from "#ports";
 /** What the cluster's thread reports to its node. */
 export interface AcrossStatus {
   readonly inDoubt: number;
-  readonly isBehind: boolean;
+  /** The last height that the cluster has followed. */
+  readonly height: bigint | undefined;
   /** The operator under which the cluster has followed the chain. */
   readonly cluster: Uint8Array | undefined;
 }
@@ -32,7 +33,7 @@ export class DoubtWatch {
     this.#log = log;
   }
 
-  look(across: Pick<Across, "inDoubt" | "isBehind" | "cluster" | "height">): AcrossStatus {
+  look(across: Pick<Across, "inDoubt" | "cluster" | "height">): AcrossStatus {
     const doubts = across.inDoubt();
     const before = ++this.#looks % looksPerReminder === 0 ? undefined : this.#logged;
     this.#logged = new Map();
@@ -44,7 +45,7 @@ export class DoubtWatch {
       const facts = { ids, count: group.length, remedy: "run `pyralog cluster in-doubt`" };
       this.#log.write("error", messages[reason], facts);
     }
-    const isBehind = across.isBehind && across.height !== undefined;
-    return { inDoubt: doubts.length, isBehind, cluster: across.cluster };
+    const { height, cluster } = across;
+    return { inDoubt: doubts.length, height, cluster };
   }
 }
