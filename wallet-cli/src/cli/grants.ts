@@ -26,6 +26,16 @@ export function defineGrants(cluster: Command): void {
   atPlace(cluster.command("skip-blocks"))
     .description("let your cluster go on where blocks are gone that it has not followed")
     .action(run(({ commands, context, own }) => commands.skipBlocks(context, placeIn(own))));
+  atPlace(cluster.command("in-doubt"))
+    .description("list cross-cluster transactions whose outcome your cluster cannot apply")
+    .action(run(({ commands, context, own }) => commands.listInDoubt(context, placeIn(own))));
+  atPlace(cluster.command("resolve <outcome> <id...>"))
+    .description("commit or abort such transactions in your cluster, and unlock their keys")
+    .action(
+      run(({ commands, context, args: [outcome = "", ...ids], own }) =>
+        commands.resolveInDoubt(context, { outcome, ids, ...placeIn(own) }),
+      ),
+    );
   atPlace(cluster.command("grants"))
     .description("which accounts may touch which of your keys")
     .action(run(({ commands, context, own }) => commands.listGrants(context, placeIn(own))));

@@ -14,3 +14,16 @@ export const grantMethods = {
 function method<Request>(name: string, request: Message<Request>): Method<Request, Grants> {
   return { path: `pyralog.cluster.v1.Across/${name}`, request, response: etcd.grantsResponseWire };
 }
+
+export const inDoubtMethods = {
+  list: {
+    path: "pyralog.cluster.v1.Across/InDoubt",
+    request: etcd.inDoubtRequestWire,
+    response: etcd.inDoubtResponseWire,
+  },
+  resolve: {
+    path: "pyralog.cluster.v1.Across/Resolve",
+    request: etcd.resolveRequestWire,
+    response: etcd.resolveResponseWire,
+  },
+};

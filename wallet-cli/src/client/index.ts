@@ -52,6 +52,6 @@ export {
 } from "./fetch-gov.ts";
 export { fetchAdmission, fetchClusters } from "./fetch-clusters.ts";
 export { dataMethods } from "./data-methods.ts";
-export { grantMethods } from "./grant-methods.ts";
+export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";
 export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";

@@ -29,6 +29,7 @@ export { showTx } from "./tx/show.ts";
 export { waitTx } from "./tx/wait.ts";
 export { setAgent } from "./cluster/agent.ts";
 export { grantKeys, listGrants, revokeKeys } from "./cluster/grants.ts";
+export { listInDoubt, resolveInDoubt } from "./cluster/in-doubt.ts";
 export { skipBlocks } from "./cluster/skip-blocks.ts";
 export { joinNetwork, leaveNetwork, listClusters, showCluster } from "./cluster/join.ts";
 export { tryOut } from "./gov/try.ts";

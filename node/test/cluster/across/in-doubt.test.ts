@@ -16,6 +16,9 @@ const resolving = (id: number, outcome: keyof typeof etcd.resolution) => ({
 const committed = (id: number) => ({ outcomes: [anOutcome(id, true)] });
 const forgotten = (id: number) => ({ forgotten: [{ id: BigInt(id) }] });
 
+const valuesOf = (cluster: Cluster): readonly string[] =>
+  [everything(cluster)].flat().map((pair) => pair.replace(/@.*/, ""));
+
 function aCluster(): Cluster {
   const cluster = new Cluster();
   cluster.do("put", aPut("a=old"));
@@ -44,7 +47,10 @@ describe("an in-doubt transaction", () => {
     follow({ parts: [writing(1, "a=new")] }, { ...forgotten(1), isCurrent: true });
     cluster.save();
     cluster.restart();
-    assert.deepEqual([doubts(), readOf("a"), readOf("b")], [["1 forgotten"], "KEY_IN_DOUBT", "served"]);
+    assert.deepEqual(
+      [doubts(), readOf("a"), readOf("b")],
+      [["1 forgotten"], "KEY_IN_DOUBT", "served"],
+    );
     assert.equal(cluster.tell(aPut("a=2")), "KEY_IN_DOUBT");
     cluster.do("resolveInDoubt", resolving(1, "commit"));
     assert.deepEqual([doubts(), readOf("a"), everything(cluster)], [[], "served", ["a=new@3"]]);
@@ -124,8 +130,6 @@ describe("an in-doubt transaction", () => {
       isCommitted: fc.boolean(),
       turn: fc.nat(9),
     });
-    const values = (): readonly string[] =>
-      [everything(cluster)].flat().map((pair) => pair.replace(/@.*/, ""));
     fc.assert(
       fc.property(fc.array(one, { maxLength: 6 }), (drawn) => {
         const all = drawn.map((each, index) => {
@@ -135,7 +139,7 @@ describe("an in-doubt transaction", () => {
         });
         cluster = aCluster();
         for (const { part, ended } of all) follow({ parts: [part] }, ended);
-        const expected = values();
+        const expected = valuesOf(cluster);
         cluster = aCluster();
         for (const { id, part, fate, ended } of all) {
           follow({ parts: [fate === "unreadable" ? unreadable(id) : part] });
@@ -148,22 +152,22 @@ describe("an in-doubt transaction", () => {
           if (fate !== "forgotten") continue;
           cluster.do("resolveInDoubt", resolving(id, isCommitted ? "commit" : "abort"));
         }
-        assert.deepEqual([doubts(), values()], [[], expected]);
+        assert.deepEqual([doubts(), valuesOf(cluster)], [[], expected]);
       }),
     );
   });
 });
 
-describe("what a part reads", () => {
-  function answerWith(more: Partial<etcd.ChainHeight>, replyKey = Uint8Array.of(1)): string {
-    const cluster = aCluster();
-    cluster.do("put", aPut(`large=${"x".repeat(20_000)}`));
-    const parts = [aPart(1, { success: [rangeInside("large")], replyKey })];
-    parts.push(aPart(2, { success: [rangeInside("a")], replyKey }));
-    cluster.do("chainHeight", aHeight(1, { parts, ...more }));
-    return `${answerTo(cluster, 1)} ${answerTo(cluster, 2)}`;
-  }
+function answerWith(more: Partial<etcd.ChainHeight>, replyKey = Uint8Array.of(1)): string {
+  const cluster = aCluster();
+  cluster.do("put", aPut(`large=${"x".repeat(20_000)}`));
+  const parts = [aPart(1, { success: [rangeInside("large")], replyKey })];
+  parts.push(aPart(2, { success: [rangeInside("a")], replyKey }));
+  cluster.do("chainHeight", aHeight(1, { parts, ...more }));
+  return `${answerTo(cluster, 1)} ${answerTo(cluster, 2)}`;
+}
 
+describe("what a part reads", () => {
   it("is bounded by the chain's limit, and by 16,000 bytes in entries without one", () => {
     assert.equal(answerWith({ answerLimits: { readsBytesMax: 30_000 } }), "yes yes");
     assert.equal(answerWith({ answerLimits: { readsBytesMax: 0 } }), "reads reads");

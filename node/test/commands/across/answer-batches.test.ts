@@ -22,6 +22,9 @@ describe("a cluster's answers", () => {
 
   it("say no where the chain's limit has fallen below their values, and spare the others", () => {
     const [batch] = batchesOf([100, 101].map(anAnswer), { readsBytesMax: 100 });
-    assert.deepEqual(batch, [anAnswer(100, 0), { ...anAnswer(0, 1), isYes: false, reason: "reads" }]);
+    assert.deepEqual(batch, [
+      anAnswer(100, 0),
+      { ...anAnswer(0, 1), isYes: false, reason: "reads" },
+    ]);
   });
 });

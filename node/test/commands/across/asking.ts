@@ -5,7 +5,7 @@ import type { AskApplication } from "../../../src/commands/across/ask-applicatio
 /** Asks an in-memory chain as a node asks its application. */
 export function asking(chain: Chain): AskApplication {
   return ({ path, wires, request }) => {
-    const { code, value, log } = chain.query(path, wires.request.encode(request));
+    const { code, value, log } = chain.query(path, { data: wires.request.encode(request) });
     return Promise.resolve(code === 0 ? ok(wires.response.decode(value)) : refused(log));
   };
 }

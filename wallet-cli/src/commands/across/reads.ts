@@ -20,12 +20,28 @@ export interface Read {
 
 /** What is not there has no entry. */
 export function readsIn(found: Transaction, reader: Reader): readonly Read[] {
-  return found.clusters.flatMap(({ operator, sealedReads: sealed }) => {
-    const cluster = createAddress(bytesFromBech32(operator).bytes);
-    const opened = openReads({ ...reader, id: found.id, cluster, sealed });
+  return found.clusters.flatMap((participant) => {
+    const { operator } = participant;
+    const opened = open(participant, { ...reader, id: found.id });
     const ranges = opened?.responses.flatMap(({ responseRange }) => responseRange ?? []) ?? [];
     return ranges.flatMap(({ kvs }) => kvs.map((record) => ({ operator, ...readOf(record) })));
   });
+}
+
+/** The operators whose values are there and do not decrypt: their keys are not simply absent. */
+export function unreadableIn(found: Transaction, reader: Reader): readonly string[] {
+  return found.clusters
+    .filter((one) => one.sealedReads.length > 0)
+    .filter((one) => open(one, { ...reader, id: found.id }) === undefined)
+    .map(({ operator }) => operator);
+}
+
+function open(
+  { operator, sealedReads: sealed }: Transaction["clusters"][number],
+  reader: Reader & { readonly id: bigint },
+): etcd.TxnResponse | undefined {
+  const cluster = createAddress(bytesFromBech32(operator).bytes);
+  return openReads({ ...reader, cluster, sealed });
 }
 
 function readOf({ key, value }: etcd.KeyValue): Omit<Read, "operator"> {

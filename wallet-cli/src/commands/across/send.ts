@@ -14,7 +14,7 @@ import { refuseLostRecipient } from "../tx/refuse-recipient.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
 import { awaitOutcome, resultOf } from "./outcome.ts";
 import { planFrom, type Plan, type Typed } from "./plan.ts";
-import { readsIn, type Reader } from "./reads.ts";
+import { readsIn, unreadableIn, type Reader } from "./reads.ts";
 import { txnFromSteps, wordsOfStep } from "./steps.ts";
 import { anyFromSubmission, createSubmission, type Submission } from "./submission.ts";
 
@@ -79,7 +79,7 @@ async function paymentsOf(
   return payments;
 }
 
-/** What the clusters' agents get back of their own fees. */
+/** The deposit from which the clusters' agents are refunded their fees. */
 async function feesOf({ rpc }: Context, { clusters }: Submission): Promise<readonly Coin[]> {
   const count = BigInt(clusters.length);
   return (await fetchAnswerFee(rpc)).map(({ denom, amount }) => ({
@@ -112,7 +112,12 @@ function wordsOfPlan(
     ...payments.map(
       ({ to, amount }) => `  pays ${both(amount)} to ${partyText(context, { party: to, prefix })}`,
     ),
-    ...(fees.length === 0 ? [] : [`leaves ${both(fees)} for the answers; the rest comes back`]),
+    ...(fees.length === 0
+      ? []
+      : [
+          `leaves ${both(fees)} for the answers, and pays at most that for them:`,
+          "  each cluster's agent is refunded its fee from it, and the rest comes back",
+        ]),
   ];
 }
 
@@ -133,6 +138,9 @@ async function conclude(
   const decided = await awaitOutcome(context, { id, heights, names });
   const { json, text } = resultOf(decided, names);
   const reads = readsIn(decided, reader);
+  for (const operator of unreadableIn(decided, reader)) {
+    context.output.say(`Warning: the values that ${names.get(operator)} read cannot be decrypted.`);
+  }
   const lines = reads.map(({ operator, key, value }) => `${names.get(operator)} ${key} = ${value}`);
   context.output.answer({
     json: { ...answerFromFound(found), ...json, reads: reads.map((read) => ({ ...read })) },
