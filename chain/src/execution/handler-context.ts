@@ -6,6 +6,7 @@ import { ok, refused, type Result, type Work } from "#base";
 import type { LoudFailure } from "#abci";
 import type { Any } from "#codec";
 import type { Addresses } from "./addresses.ts";
+import type { Coins } from "./coins.ts";
 import type { Events } from "./events.ts";
 import { blockRefusalFrom, refusalFrom } from "./failures.ts";
 import type { GasMeter } from "./gas.ts";
@@ -34,6 +35,7 @@ export interface HandlerSetup {
   readonly store: Store;
   readonly gas: GasMeter;
   readonly events: Events;
+  readonly fee?: Coins;
   /** What the store writes to. */
   readonly overlay: Overlay;
   readonly types: MessageTypes;
@@ -47,6 +49,7 @@ export class HandlerContext implements Context {
   readonly store: Store;
   readonly gas: GasMeter;
   readonly events: Events;
+  readonly fee: Coins | undefined;
   readonly #setup: HandlerSetup;
 
   constructor(setup: HandlerSetup) {
@@ -54,6 +57,7 @@ export class HandlerContext implements Context {
     this.store = setup.store;
     this.gas = setup.gas;
     this.events = setup.events;
+    this.fee = setup.fee;
     this.#setup = setup;
   }
 

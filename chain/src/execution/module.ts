@@ -34,6 +34,8 @@ export interface Context {
   readonly store: Store;
   readonly gas: GasMeter;
   readonly events: Events;
+  /** What the transaction has paid; absent outside a transaction. */
+  readonly fee?: Coins | undefined;
   /**
    * A message that another one carries. Whoever runs it has seen to it that its signers agree.
    * @throws TxError where this chain does not know it, its stateless checks refuse it, or it can

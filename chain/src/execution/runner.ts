@@ -257,7 +257,8 @@ function contextOf(run: Run, messageIndex: number | undefined): Context {
   const events = isSilent ? Events.silent : eventsOf(run, messageIndex);
   const { types } = run.services;
   const isBlockWork = false;
-  return new HandlerContext({ block, store, gas, events, overlay, types, loud, isBlockWork });
+  const fee = run.transaction.fee.coins;
+  return new HandlerContext({ block, store, gas, events, fee, overlay, types, loud, isBlockWork });
 }
 
 function eventsOf({ events, services }: Run, messageIndex: number | undefined): Events {

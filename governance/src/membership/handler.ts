@@ -10,6 +10,7 @@ import {
   type MessageType,
 } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
+import { addAgent, isAgentTaken, removeAgent } from "./agents.ts";
 import { readCluster, statusName, writeCluster, writeParams } from "./registry.ts";
 import {
   admission,
@@ -159,33 +160,49 @@ const updateParams: MessageType = defineMessage({
 const keyBytes = 32;
 
 /** Who takes over from the old agent may have to answer what that one was asked. */
-const setAgent: MessageType = defineMessage({
-  module: "membership",
-  wire: setAgentWire,
-  response: response("MsgSetAgent"),
-  parse({ operator, agent, encryptionKey }, addresses) {
-    if (encryptionKey.length !== (agent === "" ? 0 : keyBytes)) {
-      throw refusal(`an agent comes with an X25519 key of ${keyBytes} bytes, and none without one`);
-    }
-    return {
-      operator: addresses.operators.require(operator, "operator"),
-      agent: agent === "" ? "" : addresses.text(addresses.require(agent, "agent")),
-      encryptionKey,
-    };
-  },
-  signers: ({ operator }) => [operator],
-  execute(context, { operator, agent, encryptionKey }) {
-    const cluster = requireCluster(context, operator);
-    const { height } = cluster;
-    writeCluster(context, { operator, height, cluster: { ...cluster, agent, encryptionKey } });
-    context.events.emit("cluster_agent", {
-      operator: context.block.addresses.operators.text(operator),
-      agent,
-    });
-    return {};
-  },
-});
+const setAgent = (version: number): MessageType =>
+  defineMessage({
+    module: "membership",
+    wire: setAgentWire,
+    response: response("MsgSetAgent"),
+    parse({ operator, agent, encryptionKey }, addresses) {
+      if (encryptionKey.length !== (agent === "" ? 0 : keyBytes)) {
+        throw refusal(
+          `an agent comes with an X25519 key of ${keyBytes} bytes, and none without one`,
+        );
+      }
+      return {
+        operator: addresses.operators.require(operator, "operator"),
+        agent: agent === "" ? "" : addresses.text(addresses.require(agent, "agent")),
+        encryptionKey,
+      };
+    },
+    signers: ({ operator }) => [operator],
+    execute(context, { operator, agent, encryptionKey }) {
+      const cluster = requireCluster(context, operator);
+      const named = { ...cluster, agent, encryptionKey };
+      if (version >= 3) moveAgent(context, { from: cluster, to: named });
+      writeCluster(context, { operator, height: cluster.height, cluster: named });
+      context.events.emit("cluster_agent", {
+        operator: context.block.addresses.operators.text(operator),
+        agent,
+      });
+      return {};
+    },
+  });
 
-/** What the registry of the first release knew. */
-export const firstMessages: readonly MessageType[] = [join, leave, setStatus, updateParams];
-export const membershipMessages: readonly MessageType[] = [...firstMessages, setAgent];
+function moveAgent(context: Context, { from, to }: Readonly<Record<"from" | "to", Cluster>>): void {
+  if (isAgentTaken(context, to)) {
+    throw refusal(
+      `another cluster names the agent ${to.agent} with this key; ` +
+        "make new keys with `pyralogd agent rotate`",
+    );
+  }
+  removeAgent(context, from);
+  addAgent(context, to);
+}
+
+export function membershipMessages(version: number): readonly MessageType[] {
+  const first = [join, leave, setStatus, updateParams];
+  return version === 1 ? first : [...first, setAgent(version)];
+}

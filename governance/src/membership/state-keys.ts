@@ -9,3 +9,10 @@ export const clustersPrefix = bytesFromText("membership/\u0001");
 export function clusterKey(operator: Address): Uint8Array {
   return concatBytes([clustersPrefix, operator]);
 }
+
+const agentsPrefix = bytesFromText("membership/\u0002");
+
+/** The operator that names this agent follows it. */
+export function agentPrefix(agent: Address, encryptionKey: Uint8Array): Uint8Array {
+  return concatBytes([agentsPrefix, agent, encryptionKey]);
+}

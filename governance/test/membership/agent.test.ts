@@ -5,6 +5,8 @@ import { genesisAppState } from "@pyralog/node/app";
 import { alice, aPerson, bob, genesisParts, type AnyMessage } from "@pyralog/testnet/kit";
 import { joinWire, queryWires, setAgentWire, type Cluster } from "../../src/membership/wire.ts";
 import { operatorOf, StakedChain, unit } from "../a-staked-chain.ts";
+import { checkCarriedOver } from "../carried-over.ts";
+import { aChainBeforeHardening } from "../proposals.ts";
 
 const encryptionKey = new Uint8Array(32).fill(7);
 const op0 = aPerson("op0");
@@ -83,5 +85,45 @@ describe("a cluster's agent", () => {
     staked.does(op0, naming(alice.address));
     assert.equal(clusterIn(staked).agent, alice.address);
     staked.chain.value("/pyralog.across.v1.Query/Params");
+  });
+});
+
+/** Alice and bob run the clusters; the agent is op0's account. */
+function names(
+  staked: StakedChain,
+  { by, key = encryptionKey }: { readonly by: typeof alice; readonly key?: Uint8Array },
+): string {
+  const operator = operatorOf(by);
+  const joining = joinWire.encode({ ...joinWire.empty(), operator, name: "shop" });
+  const agent = key.length === 0 ? "" : op0.address;
+  const value = setAgentWire.encode({ operator, agent, encryptionKey: key });
+  const messages = [
+    { typeUrl: `/${joinWire.name}`, value: joining },
+    { typeUrl: `/${setAgentWire.name}`, value },
+  ];
+  return staked.tries(by, ...messages).txResults[0]?.log ?? "no result";
+}
+
+describe("an agent that another cluster names", () => {
+  it("is refused until that one lets it go; its account alone is not reserved", () => {
+    const staked = new StakedChain();
+    assert.deepEqual([names(staked, { by: alice }), names(staked, { by: alice })], ["", ""]);
+    assert.match(names(staked, { by: bob }), /another cluster names the agent .* agent rotate/);
+    assert.equal(names(staked, { by: bob, key: new Uint8Array(32).fill(8) }), "");
+    assert.equal(names(staked, { by: alice, key: new Uint8Array(0) }), "");
+    assert.equal(names(staked, { by: bob }), "");
+    checkCarriedOver(staked);
+  });
+
+  it("is accepted before the upgrade hardening, and stays through it and an export", () => {
+    const staked = aChainBeforeHardening({ hardeningAt: 4n });
+    assert.deepEqual([names(staked, { by: alice }), names(staked, { by: bob })], ["", ""]);
+    staked.blocks(2);
+    checkCarriedOver(staked);
+    assert.deepEqual(
+      [names(staked, { by: alice }), names(staked, { by: bob, key: new Uint8Array(0) })],
+      ["", ""],
+    );
+    assert.match(names(staked, { by: bob }), /another cluster names/);
   });
 });

@@ -62,10 +62,14 @@ const lines: readonly Line[] = [
   { name: "gov", version: 2, create: ({ gov }, version) => createGovModule(gov, version) },
   {
     name: "membership",
-    version: 2,
+    version: 3,
     create: ({ stake }, version) => createMembershipModule(stake, version),
   },
-  { name: "across", version: 1, create: ({ across }) => createAcrossModule(across) },
+  {
+    name: "across",
+    version: 2,
+    create: ({ across }, version) => createAcrossModule(across, version),
+  },
   {
     name: "evm",
     version: 2,
@@ -105,6 +109,8 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   [
     "hardening",
     new Map([
+      ["membership", 3],
+      ["across", 2],
       ["evm", 2],
       ["upgrade", 2],
       ["consensus", 2],

@@ -74,7 +74,7 @@ export function keepersOf(others: Others): ModuleKeepers {
       natives: [nativeStaking(stake), nativeVoting, nativeClusters(clusterKeeper)],
       crypto,
     },
-    across: { coins, clusters: clusterKeeper, isBlocked, isSendEnabled },
+    across: { accounts: accountKeeper, coins, clusters: clusterKeeper, isBlocked, isSendEnabled },
     shielded: { coins, isBlocked, isSendEnabled },
   };
 }

@@ -14,13 +14,14 @@ import {
   writeProgress,
   writeReply,
 } from "./records.ts";
+import { refundAgent, type Refundable } from "./refund.ts";
 import { acrossRefusals } from "./refusals.ts";
-import { acrossAccount, type AcrossServices } from "./services.ts";
+import { acrossAccount, type VersionedServices } from "./services.ts";
 import { answerState, type AnswerMessage } from "./wire.ts";
 
 interface Answering {
   readonly message: Answers;
-  readonly services: AcrossServices;
+  readonly services: VersionedServices;
 }
 
 /**
@@ -31,19 +32,21 @@ export function takeAnswers(context: Context, answering: Answering): void {
   const { message, services } = answering;
   const { agent, operator, answers } = message;
   checkAgent(context, answering);
-  const { readsBytesMax } = readParams(context.store);
+  const params = readParams(context.store);
+  const { readsBytesMax } = params;
   const cluster = context.block.addresses.operators.text(operator);
-  const fees = answers.flatMap((answer) => {
+  const taken = answers.flatMap((answer) => {
     if (answer.sealedReads.length > readsBytesMax) {
       const { length } = answer.sealedReads;
       const detail = `answer ${answer.id}: ${length} bytes, at most ${readsBytesMax}`;
       throw new TxError(acrossRefusals.ANSWER_INVALID, detail);
     }
-    const fee = take(context, { answer, cluster });
-    return fee === undefined ? [] : [fee];
+    return take(context, { answer, cluster }) ?? [];
   });
-  if (fees.length === 0) throw new TxError(acrossRefusals.ANSWER_LATE);
-  const coins = fees.reduce<Coins>((sum, fee) => addCoins(sum, fee), []);
+  if (taken.length === 0) throw new TxError(acrossRefusals.ANSWER_LATE);
+  if (services.version >= 2)
+    return refundAgent(context, { services, params, agent, answers: taken });
+  const coins = taken.reduce<Coins>((sum, { deposit }) => addCoins(sum, deposit), []);
   if (coins.length > 0) services.coins.pay(context, { from: acrossAccount, to: agent, coins });
 }
 
@@ -56,11 +59,11 @@ function checkAgent({ store, block }: Context, { message, services }: Answering)
   throw new TxError(acrossRefusals.AGENT_WRONG, detail);
 }
 
-/** Gives what its agent earned; nothing where the answer does not count. */
+/** Returns undefined if the answer does not count. */
 function take(
   context: Context,
   { answer, cluster }: { readonly answer: AnswerMessage; readonly cluster: string },
-): Coins | undefined {
+): Refundable | undefined {
   const { store, block } = context;
   const { id, isYes, reason, sealedReads } = answer;
   const kept = readKept(store, id);
@@ -78,5 +81,5 @@ function take(
   writeReply(store, { id, index, reply: { reason, sealedReads } });
   emitAnswer(context, { id, cluster, isYes, reason });
   if (isWaiting(kept) && isSettled(progress)) writeDue(store, { height: block.height, id });
-  return answerFeeOf(kept);
+  return { sender: kept.record.sender, deposit: answerFeeOf(kept), readsBytes: sealedReads.length };
 }

@@ -29,9 +29,12 @@ import {
 import { dueFromKey, duePrefix } from "./state-keys.ts";
 import { answerState, outcome, type Participant } from "./wire.ts";
 
-export function initGenesis(context: GenesisContext, genesis: GenesisNode): void {
+export function initGenesis(
+  context: GenesisContext,
+  { genesis, version }: { readonly genesis: GenesisNode; readonly version: number },
+): void {
   const { store } = context;
-  writeParams(store, paramsFromGenesis(genesis.at("params")));
+  writeParams(store, paramsFromGenesis(genesis.at("params"), version));
   const lastId = genesis.at("last_id").whole(0n);
   writeLastId(store, lastId);
   for (const node of genesis.at("transactions").items()) addTransaction(context, { node, lastId });

@@ -3,7 +3,7 @@ import { defineMessage, requireAuthority, type MessageType } from "#execution";
 import { takeAnswers } from "./answer.ts";
 import { parseAnswers, parseSubmit, parseUpdateParams } from "./messages.ts";
 import { writeParams } from "./params.ts";
-import type { AcrossServices } from "./services.ts";
+import type { VersionedServices } from "./services.ts";
 import { submit } from "./submit.ts";
 import {
   answersResponseWire,
@@ -14,7 +14,7 @@ import {
   updateParamsWire,
 } from "./wire.ts";
 
-export function acrossMessages(services: AcrossServices): readonly MessageType[] {
+export function acrossMessages(services: VersionedServices): readonly MessageType[] {
   return [
     defineMessage({
       module: "across",

@@ -8,6 +8,7 @@ import { endDue } from "./decide.ts";
 import { exportGenesis, initGenesis } from "./genesis.ts";
 import { acrossMessages } from "./handler.ts";
 import { acrossInvariants } from "./invariants.ts";
+import { migrateParams } from "./params.ts";
 import { acrossQueries } from "./queries.ts";
 import type { AcrossServices } from "./services.ts";
 
@@ -16,18 +17,21 @@ export { openPart, openReads, sealPart, sealReads } from "./sealed.ts";
 export type { AcrossServices } from "./services.ts";
 export * as acrossWires from "./wire.ts";
 
-export function createAcrossModule(services: AcrossServices): Module {
+/** From version 2 on, an agent is refunded the fee that it paid instead of a fixed amount. */
+export function createAcrossModule(keepers: AcrossServices, version = 2): Module {
+  const services = { ...keepers, version };
   return {
     name: "across",
     messages: acrossMessages(services),
-    queries: acrossQueries,
+    queries: acrossQueries(services),
     accounts: [{ name: "across", permissions: [] }],
     invariants: acrossInvariants(services.coins),
     initGenesis(context, genesis) {
-      initGenesis(context, genesis);
+      initGenesis(context, { genesis, version });
       return [];
     },
     exportGenesis,
+    migrate: ({ store }) => migrateParams(store),
     *endBlock(context) {
       yield* endDue(context, services);
       return [];

@@ -1,6 +1,6 @@
 /** How much may wait, how large it may be, and what an answer may cost. */
 import { defined } from "#base";
-import { TxError, type Coins, type Context, type GenesisNode, type Store } from "#execution";
+import { TxError, type GenesisNode, type Store } from "#execution";
 import type { JsonObject } from "#types";
 import { acrossRefusals } from "./refusals.ts";
 import { paramsKey } from "./state-keys.ts";
@@ -25,9 +25,11 @@ const ranges: Readonly<Record<Name, Range>> = {
   waitingMax: { member: "waiting_max", usual: 10_000, least: 1, most: 100_000 },
   waitingOfSenderMax: { member: "waiting_of_sender_max", usual: 100, least: 1, most: 100_000 },
   deadlineHeightsMax: { member: "deadline_heights_max", usual: 1000, least: 10, most: 1_000_000 },
-  answerGas: { member: "answer_gas", usual: 100_000, least: 0, most: 10_000_000 },
+  answerGas: { member: "answer_gas", usual: 300_000, least: 0, most: 10_000_000 },
   keptHeights: { member: "kept_heights", usual: 100_000, least: 1, most: 100_000_000 },
 };
+
+const firstAnswerGas = 100_000;
 
 const names: readonly Name[] = [
   "partsMax",
@@ -49,10 +51,12 @@ export function writeParams(store: Store, params: Params): void {
   store.write(paramsKey, { codec: paramsWire, value: params });
 }
 
-/** What an answer costs its agent, at the chain's price. */
-export function answerFeeIn({ chain }: Context["block"], { answerGas }: Params): Coins {
-  const amount = answerGas * chain.gasPriceMin;
-  return amount === 0n ? [] : [{ denom: chain.denom, amount }];
+/** Version 1 began with less than an answer costs. A vote for no refund at all stays. */
+export function migrateParams(store: Store): void {
+  const params = readParams(store);
+  const answerGas = BigInt(ranges.answerGas.usual);
+  if (params.answerGas === 0n || params.answerGas >= answerGas) return;
+  writeParams(store, { ...params, answerGas });
 }
 
 /** @throws TxError `PARAMS_INVALID` */
@@ -66,10 +70,11 @@ export function checkParams(params: Params): Params {
   return params;
 }
 
-export function paramsFromGenesis(node: GenesisNode): Params {
+export function paramsFromGenesis(node: GenesisNode, version: number): Params {
   const value = (name: Name): bigint => {
     const { member, usual, least, most } = ranges[name];
-    const written = node.at(member).whole(BigInt(usual));
+    const isFirst = name === "answerGas" && version < 2;
+    const written = node.at(member).whole(BigInt(isFirst ? firstAnswerGas : usual));
     if (written >= least && written <= most) return written;
     return node.at(member).refuse(`write ${least} to ${most}`);
   };

@@ -8,22 +8,28 @@ import {
   QueryError,
   type QueryMethod,
 } from "#execution";
-import { answerFeeIn, readParams } from "./params.ts";
+import { readParams } from "./params.ts";
 import { progressWire, readKept, toMessage } from "./records.ts";
+import { answerDeposit } from "./refund.ts";
+import type { VersionedServices } from "./services.ts";
 import { idFromKey, progressPrefix } from "./state-keys.ts";
 import { queryWires } from "./wire.ts";
 
 const path = (method: string): string => `/pyralog.across.v1.Query/${method}`;
 
-export const acrossQueries: readonly QueryMethod[] = [
-  defineQuery({
+export function acrossQueries(services: VersionedServices): readonly QueryMethod[] {
+  const paramsQuery = defineQuery({
     path: path("Params"),
     wires: queryWires.Params,
-    answer({ store, block }) {
-      const params = readParams(store);
-      return { params, answerFee: answerFeeIn(block, params).map(coinToMessage) };
+    answer(context) {
+      const params = readParams(context.store);
+      return { params, answerFee: answerDeposit(context, { services, params }).map(coinToMessage) };
     },
-  }),
+  });
+  return [paramsQuery, ...transactionQueries];
+}
+
+const transactionQueries: readonly QueryMethod[] = [
   defineQuery({
     path: path("Transaction"),
     wires: queryWires.Transaction,

@@ -2,7 +2,7 @@
 import { addCoins, coinToMessage, TxError, type Coins, type Context } from "#execution";
 import { emitSubmit } from "./events.ts";
 import type { Submission } from "./messages.ts";
-import { answerFeeIn, readParams } from "./params.ts";
+import { readParams } from "./params.ts";
 import {
   changeWaiting,
   readLastId,
@@ -13,26 +13,27 @@ import {
   writeLastId,
   writeParts,
 } from "./records.ts";
+import { answerDeposit } from "./refund.ts";
 import { acrossRefusals } from "./refusals.ts";
-import { acrossAccount, type AcrossServices } from "./services.ts";
+import { acrossAccount, type VersionedServices } from "./services.ts";
 import { outcome, type Params } from "./wire.ts";
 
 interface Submitting {
   readonly submission: Submission;
-  readonly services: AcrossServices;
+  readonly services: VersionedServices;
   readonly params: Params;
 }
 
 /** Answers with its number. @throws TxError */
 export function submit(
   context: Context,
-  asked: { readonly submission: Submission; readonly services: AcrossServices },
+  asked: { readonly submission: Submission; readonly services: VersionedServices },
 ): bigint {
   const submitting = { ...asked, params: readParams(context.store) };
   checkLimits(context, submitting);
   checkClusters(context, submitting);
   checkPayments(context, submitting);
-  const answerFee = answerFeeIn(context.block, submitting.params);
+  const answerFee = answerDeposit(context, submitting);
   hold(context, { ...submitting, answerFee });
   return keep(context, { ...submitting, answerFee });
 }

@@ -87,7 +87,7 @@ export const paramsWire = message(name("Params"), {
   waitingOfSenderMax: uint32(6),
   /** How many heights ahead a deadline may lie. */
   deadlineHeightsMax: int64(7),
-  /** What an answer may cost its agent: the sender leaves so much gas, at the chain's price. */
+  /** The most gas that is refunded for an answer without values, at the chain's price. */
   answerGas: uint64(8),
   /** For how many heights after its deadline a transaction can still be asked for. */
   keptHeights: int64(9),

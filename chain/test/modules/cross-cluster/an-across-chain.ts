@@ -8,7 +8,8 @@ import { base64FromBytes, bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { sha256 } from "@pyralog/chain/crypto";
 import { acrossWires, sealPart } from "@pyralog/chain/modules";
-import type { JsonObject } from "@pyralog/chain/types";
+import { createHeight, type JsonObject } from "@pyralog/chain/types";
+import { createNetwork } from "../../../../node/src/app/compose.ts";
 import {
   alice,
   aPerson,
@@ -44,19 +45,28 @@ export interface AcrossOptions {
   readonly params?: JsonObject;
   /** Further clusters of the registry, or other words for the first ones. */
   readonly registered?: readonly JsonObject[];
+  /** Runs version 1 of the module, and its default parameters, until this height. */
+  readonly hardeningAt?: bigint;
 }
 
 export class AcrossChain {
   readonly staked: StakedChain;
 
-  constructor({ params = {}, registered = [] }: AcrossOptions = {}) {
+  constructor({ params = {}, registered = [], hardeningAt }: AcrossOptions = {}) {
     const people = [alice, bob, carol, ...clusters.map(agentOf)];
+    const upgrades =
+      hardeningAt === undefined ? [] : [{ name: "hardening", height: createHeight(hardeningAt) }];
+    const modules = { ...Object.fromEntries(createNetwork().versionsNewest), across: 1 };
     this.staked = new StakedChain(
       {
         across: { params: { answer_gas: "200000", ...params } },
         membership: { clusters: [...clusters.map(clusterJson), ...registered] },
+        ...(hardeningAt === undefined ? {} : { upgrade: { modules }, across: { params } }),
       },
-      { genesis: { accounts: people.map(({ address }) => ({ address, amount: funds })) } },
+      {
+        ...(hardeningAt === undefined ? {} : { node: { upgrades } }),
+        genesis: { accounts: people.map(({ address }) => ({ address, amount: funds })) },
+      },
     );
     this.staked.block();
   }

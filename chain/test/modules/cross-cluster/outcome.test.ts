@@ -11,6 +11,8 @@ const { answerState, outcome } = acrossWires;
 const account = bech32FromBytes({ prefix: "pyr", bytes: moduleAddress("across") });
 /** 200,000 gas at the chain's price. */
 const answerFee = 200_000n * 10n ** 9n;
+/** With 60 gas for each of the 16,384 bytes that an answer may read. */
+const deposit = answerFee + 60n * 16_384n * 10n ** 9n;
 const txFee = 2_000_000n * 10n ** 9n;
 
 describe("a transaction across clusters", () => {
@@ -18,7 +20,7 @@ describe("a transaction across clusters", () => {
     const across = new AcrossChain();
     const { chain } = across.staked;
     assert.equal(across.submit(), 1n);
-    assert.equal(chain.balance(account), 5n + 2n * answerFee);
+    assert.equal(chain.balance(account), 5n + 2n * deposit);
     across.answers("op0");
     assert.equal(chain.balance(bob), funds);
     assert.equal(across.transaction(1n).outcome, outcome.waiting);
@@ -43,7 +45,7 @@ describe("a transaction across clusters", () => {
     const { chain } = across.staked;
     across.submit();
     across.answers("op1", { isYes: false, reason: "COMPARE" });
-    assert.equal(chain.balance(alice), funds - txFee - 2n * answerFee);
+    assert.equal(chain.balance(alice), funds - txFee - answerFee - deposit);
     assert.equal(across.transaction(1n).clusters[1]?.reason, "COMPARE");
     across.answers("op0");
     assert.equal(across.transaction(1n).outcome, outcome.aborted);
