@@ -2,6 +2,7 @@
  * A process of `npm run soak -- properties`: runs every property test once for each seed among its
  * arguments, and sends its parent a message for each result.
  */
+import { relative } from "node:path";
 import { inspect } from "node:util";
 import Mocha from "mocha";
 import { propertyFiles, propertyTests } from "./property-tests.js";
@@ -24,22 +25,29 @@ await mocha.loadFilesAsync();
 repeatForSeeds(mocha.suite, chosenTests());
 process.send?.({ kind: "begin", runs: seedOfTest.size });
 
+let begunMs = 0;
 const runner = mocha.run(() => {
-  const { user, system } = process.cpuUsage();
-  process.send?.({ kind: "end", cpuSeconds: (user + system) / 1e6 }, () => process.exit(0));
+  process.send?.({ kind: "end", cpuSeconds: cpuMs() / 1000 }, () => process.exit(0));
 });
 runner.on("test", (test) => {
   current.seed = seedOfTest.get(test);
   current.cases = 0;
+  begunMs = cpuMs();
 });
 runner.on("test end", (test) => {
-  const { duration: ms = 0 } = test;
+  const ms = cpuMs() - begunMs;
   process.send?.({ kind: "test", title: test.fullTitle(), cases: current.cases, ms });
 });
 runner.on("fail", (test, error) => {
-  const replay = test.type === "test" ? replayCommand(test) : `npx mocha ${test.file}`;
+  const replay =
+    test.type === "test" ? replayCommand(test) : `npx mocha ${relative(".", test.file ?? "")}`;
   process.send?.({ kind: "failure", replay, error: inspect(error).slice(-errorLengthMax) });
 });
+
+function cpuMs() {
+  const { user, system } = process.cpuUsage();
+  return (user + system) / 1000;
+}
 
 function chosenTests() {
   /** @type {Mocha.Test[]} */

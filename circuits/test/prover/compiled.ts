@@ -28,7 +28,7 @@ export async function compiled(sources: CircuitSources): Promise<CompiledCircuit
       mkdirSync(cacheFolder, { recursive: true });
       const aside = `${folder}-${process.pid}`;
       cpSync(scratch, aside, { recursive: true });
-      renameSync(aside, folder);
+      moveUnlessThere(aside, folder);
     } finally {
       rmSync(scratch, { recursive: true, force: true });
     }
@@ -37,4 +37,14 @@ export async function compiled(sources: CircuitSources): Promise<CompiledCircuit
     constraints: readFileSync(join(folder, "joinsplit.r1cs")),
     witness: readFileSync(join(folder, "joinsplit_js", "joinsplit.wasm")),
   };
+}
+
+/** Another process may have compiled the same sources meanwhile. */
+function moveUnlessThere(from: string, to: string): void {
+  try {
+    renameSync(from, to);
+  } catch (error) {
+    rmSync(from, { recursive: true });
+    if (!existsSync(to)) throw error;
+  }
 }

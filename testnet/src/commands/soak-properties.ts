@@ -22,7 +22,7 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
 const program = fileURLToPath(new URL("../../../.ci/soak-properties.js", import.meta.url));
 const roundsUsual = 20;
 const progressMs = 15_000;
-const slowestShown = 5;
+const slowestShown = 10;
 
 export async function soakProperties(options: SoakOptions): Promise<SoakReport> {
   const { seed, say, rounds = roundsUsual } = options;
@@ -104,6 +104,6 @@ class Tally {
     return [...this.#tests]
       .toSorted(([, one], [, other]) => other.ms - one.ms)
       .slice(0, slowestShown)
-      .map(([title, { cases, ms }]) => `${Math.round(ms / 1000)} s, ${cases} cases: ${title}`);
+      .map(([title, { cases, ms }]) => `${Math.round(ms / 1000)} CPU-s, ${cases} cases: ${title}`);
   }
 }

@@ -1,5 +1,5 @@
 /** Messages between nodes that are well formed and worth nothing. */
-import { randomBytes } from "node:crypto";
+import { createPrng } from "@pyralog/chain/base";
 import { byteStrings, bytes, int64, message, optional } from "@pyralog/chain/codec";
 import {
   createAddress,
@@ -10,6 +10,8 @@ import {
   type ConsensusMessage,
   type Vote,
 } from "@pyralog/chain/types";
+
+const prng = createPrng(1);
 
 const consensusFrame = message("test.ConsensusFrame", { messages: byteStrings(2) });
 const txsFrame = message("test.TxsFrame", {
@@ -27,7 +29,7 @@ const syncFrame = message("test.SyncFrame", {
 const noSync = { request: undefined, response: undefined, status: undefined };
 
 export function randomly(length: number): Uint8Array {
-  return new Uint8Array(randomBytes(length));
+  return prng.bytes(length);
 }
 
 function framed(messages: readonly ConsensusMessage[]): Uint8Array {

@@ -1,9 +1,11 @@
 /** A peer that anybody can be: it has passed the handshake, and sends what it wants. */
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { createPrng } from "@pyralog/chain/base";
 import { createLibp2pWire } from "@pyralog/node/io";
 import type { Channel, ObservedWire } from "@pyralog/node/ports";
+
+const prng = createPrng(1);
 
 const waitMs = 20_000;
 
@@ -19,7 +21,7 @@ export class Stranger {
   ): Promise<Stranger> {
     const { chainId, peer, port } = node;
     const wire = await createLibp2pWire({
-      secretKey: new Uint8Array(randomBytes(32)),
+      secretKey: prng.bytes(32),
       chainId,
       listen: "tcp://127.0.0.1:0",
       peers: [`${peer}@127.0.0.1:${port}`],

@@ -1,11 +1,13 @@
 /** Ours: one validator of a local network, as `npm start` runs it, with our own application. */
-import { randomBytes } from "node:crypto";
 import assert from "node:assert/strict";
 import { DirectSecp256k1Wallet } from "@cosmjs/proto-signing";
 import { coins, SigningStargateClient, type StdFee } from "@cosmjs/stargate";
 import { TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";
+import { createPrng } from "@pyralog/chain/base";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import { heightReached, type Side } from "./side.ts";
+
+const prng = createPrng(1);
 
 /** One transaction each, so that none waits for another one's sequence. */
 const sendersMax = 24;
@@ -72,7 +74,7 @@ function sendMessage(
 }
 
 function newWallet(): Promise<DirectSecp256k1Wallet> {
-  return DirectSecp256k1Wallet.fromKey(new Uint8Array(randomBytes(32)), prefix);
+  return DirectSecp256k1Wallet.fromKey(prng.bytes(32), prefix);
 }
 
 async function addressOf(wallet: DirectSecp256k1Wallet): Promise<string> {

@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
-import { randomBytes } from "node:crypto";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "mocha";
+import { createPrng } from "@pyralog/chain/base";
 import { tableKeyBytesMax } from "#cluster";
 import { openTable } from "#io";
 import { GroupTable } from "#storage";
+
+const prng = createPrng(1);
 
 describe("a group's table in RocksDB", () => {
   it("takes the longest keys of a machine, and frees their space when defragmented", async () => {
@@ -19,7 +21,7 @@ describe("a group's table in RocksDB", () => {
       const group = await GroupTable.open(table);
       const [kept, ...others] = Array.from({ length: 40 }, (_, byte) => ({
         key: new Uint8Array(tableKeyBytesMax).fill(byte),
-        value: new Uint8Array(randomBytes(100_000)),
+        value: prng.bytes(100_000),
       }));
       assert.ok(kept !== undefined);
       await group.write([kept, ...others]);
