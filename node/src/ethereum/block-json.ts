@@ -39,6 +39,7 @@ export function waitingToJson({ bytes, sender }: WaitingTx): JsonObject {
     from: data(sender),
     blockHash: null,
     blockNumber: null,
+    blockTimestamp: null,
     transactionIndex: null,
   };
 }

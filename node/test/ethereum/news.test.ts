@@ -104,6 +104,47 @@ describe("a filter", () => {
     assert.ok(Array.isArray(all) && all.length === 2);
   });
 
+  it("keeps to its block range, and refuses what it does not know", async () => {
+    const port = await Port.open();
+    const next = BigInt(String(await port.result("eth_blockNumber"))) + 1n;
+    const second = `0x${(next + 1n).toString(16)}`;
+    const range = { fromBlock: second, toBlock: second };
+    const client = new Listener();
+    const filter = await port.result("eth_newFilter", range);
+    await subscribe({ port, client }, ["logs", range]);
+    await subscribe({ port, client }, ["newHeads"]);
+    for (const nonce of [0, 1, 2]) await deploy(port, nonce);
+    const changes = [await port.result("eth_getFilterChanges", filter)].flat();
+    assert.deepEqual(
+      changes.map((log) => Object(log).blockNumber),
+      [second],
+    );
+    await until(() =>
+      client.heard.some(({ result }) => BigInt(Object(result).number ?? 0) > next + 1n),
+    );
+    const logs = client.heard.map(({ result }) => result).filter((one) => "topics" in Object(one));
+    assert.deepEqual(logs, changes);
+    const typo = await port.refusal("eth_getLogs", { addresses: [bob.address] });
+    assert.match(String(typo[1]), /unknown field "addresses"/);
+    const unknown = await port.refusal("eth_getLogs", { fromBlock: padded(bob.address) });
+    assert.equal(unknown[1], "unknown block");
+  });
+
+  it("gives waiting transactions whole if it is asked to", async () => {
+    const port = await Port.open();
+    port.ledger.isEager = false;
+    const client = new Listener();
+    const filter = await port.result("eth_newPendingTransactionFilter", true);
+    await subscribe({ port, client }, ["newPendingTransactions", true]);
+    const whole = await port.result("eth_getTransactionByHash", await deploy(port, 0));
+    assert.deepEqual((await port.answer("eth_getFilterChanges", filter)).result, [whole]);
+    port.runTimersOut();
+    assert.deepEqual(
+      client.heard.map(({ result }) => result),
+      [whole],
+    );
+  });
+
   it("tells of transactions that came to wait", async () => {
     const port = await Port.open();
     port.ledger.isEager = false;
