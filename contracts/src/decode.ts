@@ -5,6 +5,7 @@ import { createTxFromRLP, getMinimumGasLimit, type TypedTransaction } from "@eth
 import { assert, emptyBytes, equalBytes } from "@pyralog/chain/base";
 import { limits } from "./limits.ts";
 import { refusal } from "./refuse.ts";
+import { shapeFault } from "./transaction-shape.ts";
 
 /** Where the fields stand that are looked at before the rest is read; EIP-2718's types. */
 interface Places {
@@ -30,6 +31,8 @@ interface Decoding {
   readonly rules: Common;
   /** Whether a creation without a chain id decodes. If it does, a parameter decides the rest. */
   readonly hasKeyless: boolean;
+  /** The first version of the module accepted some malformed access lists. */
+  readonly checksShape: boolean;
 }
 
 export const unprotectedText = "only replay-protected (EIP-155) transactions allowed over RPC";
@@ -42,6 +45,8 @@ export function decodeEthereum(bytes: Uint8Array, decoding: Decoding): TypedTran
     const words = `oversized data: transaction size ${bytes.length}, limit ${txBytesMax}`;
     throw refusal("TX_TOO_LARGE", words);
   }
+  const fault = decoding.checksShape ? shapeFault(bytes) : undefined;
+  if (fault !== undefined) throw malformed(fault);
   checkFields(bytes, decoding);
   const transaction = decoded(() => createTxFromRLP(bytes, { common: rules }));
   if (!equalBytes(transaction.serialize(), bytes)) throw malformed("not in its canonical form");

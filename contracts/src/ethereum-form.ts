@@ -34,6 +34,7 @@ export interface FormServices {
   readonly rules: Common;
   /** Whether the module's version knows keyless deployments. */
   readonly hasKeyless: boolean;
+  readonly checksShape: boolean;
   readonly executor: Executor;
   readonly feeCollector: Address;
 }

@@ -5,3 +5,4 @@ export { loadEvm } from "./load-evm.ts";
 export type { NativeCall, NativeContract, NativeFunction } from "./native-contract.ts";
 export { createContractsModule, type ContractServices } from "./module.ts";
 export { baseFeeOf } from "./prices.ts";
+export { shapeFault } from "./transaction-shape.ts";

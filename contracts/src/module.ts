@@ -77,7 +77,13 @@ export function createContractsModule(services: ContractServices, version: numbe
     invariants: contractInvariants(accounts),
     forms(chain) {
       const { denom, gasPriceMin } = chain;
-      const terms = { feeCollector, denom, gasPriceMin, hasKeyless: version > 1 };
+      const terms = {
+        feeCollector,
+        denom,
+        gasPriceMin,
+        hasKeyless: version > 1,
+        checksShape: version > 1,
+      };
       return [createEthereumForm({ accounts, coins, ...terms, ...of(chain) })];
     },
     ...contractGenesis({ accounts, version }),

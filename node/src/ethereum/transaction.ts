@@ -84,16 +84,28 @@ function fieldToJson(name: string, item: Item | undefined): Json {
     case "input":
       return data(bytesOf(item));
     case "accessList":
-      return itemsOf(item).map((entry) => {
-        const [address, keys] = itemsOf(entry);
-        const storageKeys = itemsOf(keys).map((key) => data(bytesOf(key)));
-        return { address: data(bytesOf(address)), storageKeys };
-      });
+      return accessListToJson(item);
     case "authorizationList":
       return itemsOf(item).map(authorizationToJson);
     default:
       return quantity(numberOf(item));
   }
+}
+
+/** Before the upgrade `hardening`, strings and lists could stand for each other here. */
+function accessListToJson(item: Item | undefined): Json {
+  return listOrEmpty(item).map((entry) => {
+    const [address, keys] = listOrEmpty(entry);
+    return { address: dataOrEmpty(address), storageKeys: listOrEmpty(keys).map(dataOrEmpty) };
+  });
+}
+
+function listOrEmpty(item: Item | undefined): readonly Item[] {
+  return item === undefined || item instanceof Uint8Array ? [] : item;
+}
+
+function dataOrEmpty(item: Item | undefined): string {
+  return item instanceof Uint8Array ? data(item) : "0x";
 }
 
 function authorizationToJson(item: Item): Json {

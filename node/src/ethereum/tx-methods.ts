@@ -1,5 +1,6 @@
 /** Transactions: found by hash, sent, and waiting. */
 import type { Json } from "@pyralog/chain/types";
+import { shapeFault } from "@pyralog/contracts";
 import { bytes, hash } from "./arguments.ts";
 import { receiptToJson, transactionToJson, waitingToJson } from "./block-json.ts";
 import { EthereumError, refusal } from "./ethereum-error.ts";
@@ -32,6 +33,9 @@ export async function submit({ pool }: Chain["view"], tx: Uint8Array): Promise<s
   if (!isEthereumTx(tx)) {
     throw new EthereumError({ code: "REFUSED", message: "transaction type not supported" });
   }
+  // The chain itself checks this only from the upgrade `hardening`.
+  const fault = shapeFault(tx);
+  if (fault !== undefined) throw refusal(`invalid transaction: ${fault}`);
   const why = await pool.submit(tx);
   if (why !== undefined) throw refusal(why);
   return ethereumHash(tx);

@@ -2,7 +2,7 @@
 import { defined, ok } from "@pyralog/chain/base";
 import { matchesQuery } from "@pyralog/chain/query";
 import { createHeight, txHash, type BlockResults, type ChainEvent } from "@pyralog/chain/types";
-import { finishLater } from "@pyralog/testnet/kit";
+import { finishLater, type ChainOptions } from "@pyralog/testnet/kit";
 import { ContractChain } from "../../../../contracts/test/contract-chain.ts";
 import type { ViewBackend } from "../../../src/commands/ethereum/create-view.ts";
 
@@ -16,8 +16,8 @@ export class ContractBackend {
   readonly backend: ViewBackend;
   readonly #stored: Stored[] = [];
 
-  static async open(): Promise<ContractBackend> {
-    const opened = new ContractBackend(new ContractChain({}));
+  static async open(options: ChainOptions = {}): Promise<ContractBackend> {
+    const opened = new ContractBackend(new ContractChain(options));
     await opened.produce();
     return opened;
   }
