@@ -35,7 +35,7 @@ export interface FuzzOptions {
 }
 
 /** One input may take so long, and all of them may make so much stay. */
-const inputMsMax = 100;
+const inputMsDefault = 100;
 const growthBytesMax = 200 * 1024 * 1024;
 const memoryEveryMs = 1_000;
 const [batchMin, batchMax] = [16, 4_096];
@@ -167,6 +167,7 @@ class Run {
 
   async #execute(input: Uint8Array): Promise<void> {
     this.#executions++;
+    const { inputMsMax = inputMsDefault } = this.#options.target;
     const tookMs = await this.#timeOf(input);
     if (tookMs <= inputMsMax) return;
     // A pause of the collector, or of the machine, is not the input's fault.

@@ -43,6 +43,7 @@ async function replay(name: TargetName, file: string): Promise<void> {
   const begun = performance.now();
   await target.run(new Uint8Array(readFileSync(file)));
   say(`fuzz ${name}: survived in ${(performance.now() - begun).toFixed(1)} ms`);
+  await target.close?.();
 }
 
 async function run(

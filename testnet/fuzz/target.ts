@@ -13,6 +13,10 @@ export interface Target {
   readonly tokens: readonly Uint8Array[];
   /** Takes one input. @throws what must not happen, and nothing else. */
   run(input: Uint8Array): void | Promise<void>;
+  /** How long one input may take, for a target that waits for a disk. */
+  readonly inputMsMax?: number;
+  /** Releases files and handles after the last input. */
+  close?(): Promise<void>;
 }
 
 /** What the module of a target exports. */

@@ -1,5 +1,14 @@
 /** What can be fuzzed, by name. */
-export const targetNames = ["tx", "rpc", "websocket", "p2p", "wal", "genesis", "evidence"] as const;
+export const targetNames = [
+  "tx",
+  "rpc",
+  "websocket",
+  "p2p",
+  "wal",
+  "genesis",
+  "evidence",
+  "ethereum",
+] as const;
 
 export type TargetName = (typeof targetNames)[number];
 

@@ -32,4 +32,5 @@ const report = await fuzz({ target, corpus, seed, seconds, isOurs, before });
 shown.done();
 const inputs = [...target.seeds, ...corpus, ...report.found];
 const kept = keep ? await keepSmallest(inputs, { target, isOurs }) : [];
+await target.close?.();
 parentPort?.postMessage({ ...report, kept });

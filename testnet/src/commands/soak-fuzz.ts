@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { SoakOptions, SoakReport } from "./soak.ts";
 
-const targets = ["tx", "rpc", "websocket", "p2p", "wal", "genesis", "evidence"];
+const targets = ["tx", "rpc", "websocket", "p2p", "wal", "genesis", "evidence", "ethereum"];
 const secondsEach = 180;
 const main = fileURLToPath(new URL("../../fuzz/main.ts", import.meta.url));
 
