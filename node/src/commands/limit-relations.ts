@@ -9,7 +9,7 @@ const announceBytes = 128 * 1024;
 const wrapBytes = 8 * 1024;
 const mebibyte = 1024 * 1024;
 /** What a node may hold for others besides its own chain, pool and caches. */
-const strangersBytesMax = 2560 * mebibyte;
+const strangersBytesMax = 3072 * mebibyte;
 
 export function relations(limits: Limits): readonly Relation[] {
   return [
@@ -186,8 +186,8 @@ export function heldForOthers(
     ["events that clients have not taken", rpc.socketBuffersBytesMax],
     ["WebSocket messages that have not arrived whole", rpc.socketUnreadBytesMax],
     ["events that have not been matched", rpc.eventBytesQueuedMax],
-    ["what clients of the data API send while it is busy", grpc.connectionsMax * grpc.windowBytes],
+    ["small data requests beyond their budget", grpc.callsMax * grpc.requestBytesAlways],
     ["requests for data that have not been taken", grpc.requestBytesInFlightMax],
-    ["data that clients have not taken", grpc.replyBytesInFlightMax],
+    ["data that clients have not taken", grpc.replyBytesOverdrawnMax],
   ];
 }

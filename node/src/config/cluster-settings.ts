@@ -1,9 +1,14 @@
 /** The section on the cluster that this node belongs to, and on who may use its data. */
 import { ok, refused } from "@pyralog/chain/base";
 import type { ClusterConfig, Config } from "./config.ts";
-import { etcdSettings } from "./etcd-settings.ts";
-import { count, flag, text, type ReadSetting } from "./setting.ts";
-import { peersFromText, tcpAddressFromText, tcpAddressOrNoneFromText } from "./values.ts";
+import { endpointFromText, etcdSettings } from "./etcd-settings.ts";
+import { count, flag, text, texts, type ReadSetting } from "./setting.ts";
+import {
+  hostNameFromText,
+  peersFromText,
+  tcpAddressFromText,
+  tcpAddressOrNoneFromText,
+} from "./values.ts";
 
 const place = { file: "config.toml", section: "cluster" } as const;
 /** Where nobody wrote another address, a node goes on without it if another program has it. */
@@ -64,9 +69,33 @@ export function cluster(read: ReadSetting): ClusterConfig {
         min: 16 * 1024 * 1024,
       }),
     ),
+    ...publicNames(read),
     ...acrossLimits(read),
     ...tlsFiles(read),
     etcd: etcdSettings(read, place),
+  };
+}
+
+function publicNames(read: ReadSetting): Pick<ClusterConfig, "clientUrls" | "hostNames"> {
+  return {
+    clientUrls: read(
+      place,
+      texts("advertise_client_urls", {
+        initial: [],
+        about: "Where the member list tells clients to connect, if not at laddr.",
+        wanted: 'write a list of URLs, such as ["https://db1.example.com:2379"]',
+        parse: endpointFromText,
+      }),
+    ),
+    hostNames: read(
+      place,
+      texts("allowed_hosts", {
+        initial: [],
+        about: 'Further names that HTTP clients without TLS may use for this node; "*" is any.',
+        wanted: 'write a list of names without scheme and port, such as ["db.example.com"]',
+        parse: hostNameFromText,
+      }),
+    ),
   };
 }
 

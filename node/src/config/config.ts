@@ -97,6 +97,10 @@ export interface ClusterConfig {
   /** Limits of transactions across clusters: how long, and how many keys of one account. */
   readonly deadlineHeightsMax: number;
   readonly accountKeysMax: number;
+  /** What the member list tells clients; if empty, it follows from `listen`. */
+  readonly clientUrls: readonly string[];
+  /** Names under which the data port answers HTTP requests, besides its own. */
+  readonly hostNames: readonly string[];
   /** Empty where clients connect in clear. */
   readonly certFile: string;
   readonly keyFile: string;

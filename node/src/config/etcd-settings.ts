@@ -75,7 +75,7 @@ function whoAsks(read: ReadSetting, place: Place): Omit<EtcdConfig, keyof Wherea
 }
 
 /** With its scheme: whether a password travels in clear is nothing to guess. */
-function endpointFromText(written: string): Result<string, string> {
+export function endpointFromText(written: string): Result<string, string> {
   const [, scheme = "", place = ""] = /^(https?):\/\/([^/]*)\/?$/.exec(written) ?? [];
   const address = tcpAddressFromText(place);
   if (scheme === "" || address.kind === "refused") return refused("holds what is no such address");

@@ -3,6 +3,7 @@ import type { AddressInfo } from "node:net";
 import { ClusterError, type ClusterBackend } from "#cluster";
 import type { Log } from "#ports";
 import { ClusterDoor } from "./cluster-door.ts";
+import { createGateway } from "./gateway/gateway.ts";
 import { GrpcServer, type TlsSettings } from "./grpc/index.ts";
 import { guarded } from "./guards.ts";
 import { etcdLimits as limits } from "./limits.ts";
@@ -26,6 +27,8 @@ export interface EtcdServerOptions {
   /** Zero for any that is free. */
   readonly port: number;
   readonly tls?: TlsSettings;
+  /** Names that HTTP requests may use for the server, besides `host`; `*` is any. */
+  readonly hostNames?: readonly string[];
   readonly log: Log;
 }
 
@@ -39,7 +42,7 @@ export interface EtcdServer {
 }
 
 export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
-  const { backend, ...listener } = options;
+  const { backend, hostNames = [], ...listener } = options;
   const door = new ClusterDoor({ backend, nowSecond: () => Math.floor(Date.now() / 1000) });
   const methods = {
     ...keyValueMethods(door),
@@ -59,6 +62,7 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
   return new GrpcServer({
     ...listener,
     methods: guarded(methods, door),
+    http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
     messageBytesMax: limits.messageBytesMax,
     statusOf: (error) => (error instanceof ClusterError ? error : undefined),
   });

@@ -1,5 +1,6 @@
 /** What every call is asked before its method sees it. */
-import { ClusterError } from "#cluster";
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError, isReadOnly } from "#cluster";
 import type { ClusterDoor } from "./cluster-door.ts";
 import type { Caller, Method, Methods } from "./grpc/index.ts";
 import { LeaderWatch } from "./leader-watch.ts";
@@ -11,18 +12,17 @@ const learnerPaths: ReadonlySet<string> = new Set([
   "/grpc.health.v1.Health/Check",
 ]);
 
+/** Requests that change nothing, by path. */
+const repeatable: Readonly<Record<string, (request: Uint8Array) => boolean>> = {
+  "/etcdserverpb.KV/Range": () => true,
+  "/etcdserverpb.KV/Txn": (request) => isReadOnly(etcd.txnRequestWire.decode(request)),
+};
+
 export function guarded(methods: Methods, door: ClusterDoor): Methods {
   const leaderWatch = new LeaderWatch(door);
-  const entries = Object.entries(methods).map(([path, method]) => {
-    const check = (caller: Caller): Promise<void> | undefined => {
-      const { isLearner, leader } = door.backend.status();
-      if (isLearner && !learnerPaths.has(path)) throw new ClusterError("LEARNER_UNSUPPORTED");
-      if (leader === 0n && wantsLeader(caller)) throw new ClusterError("NO_LEADER");
-      // Another member may have issued or renewed the token a moment ago.
-      return door.renewToken(caller) ? undefined : door.readBarrier();
-    };
-    return [path, checked(method, { check, leaderWatch })] as const;
-  });
+  const entries = Object.entries(methods).map(
+    ([path, method]) => [path, checked(method, { path, door, leaderWatch })] as const,
+  );
   return Object.fromEntries(entries);
 }
 
@@ -33,15 +33,20 @@ function wantsLeader(caller: Caller): boolean {
 
 function checked(
   method: Method,
-  guard: {
-    readonly check: (caller: Caller) => Promise<void> | undefined;
-    readonly leaderWatch: LeaderWatch;
-  },
+  guard: { readonly path: string; readonly door: ClusterDoor; readonly leaderWatch: LeaderWatch },
 ): Method {
-  const { check, leaderWatch } = guard;
+  const { path, door, leaderWatch } = guard;
+  const check = (caller: Caller): Promise<void> | undefined => {
+    const { isLearner, leader } = door.backend.status();
+    if (isLearner && !learnerPaths.has(path)) throw new ClusterError("LEARNER_UNSUPPORTED");
+    if (leader === 0n && wantsLeader(caller)) throw new ClusterError("NO_LEADER");
+    // Another member may have issued or renewed the token a moment ago.
+    return door.renewToken(caller) ? undefined : door.readBarrier();
+  };
   if (method.kind === "unary") {
     return {
-      kind: "unary",
+      ...method,
+      isRepeatable: repeatable[path],
       answer: async (request, caller) => {
         await check(caller);
         return await method.answer(request, caller);
@@ -49,9 +54,11 @@ function checked(
     };
   }
   return {
-    kind: "stream",
+    ...method,
     serve: async (call) => {
       await check(call);
+      // A client that only keeps a lease alive uses its token too.
+      call.onMessage = () => door.renewToken(call);
       if (wantsLeader(call)) await leaderWatch.during(call, () => method.serve(call));
       else await method.serve(call);
     },

@@ -3,7 +3,12 @@
  * codes and words, so that its clients work unchanged.
  */
 export { createEtcdServer, type EtcdServer, type EtcdServerOptions } from "./etcd-server.ts";
-export { GrpcError, type GrpcClientOptions, type TlsSettings } from "./grpc/index.ts";
+export {
+  GrpcError,
+  type GrpcClientOptions,
+  type TlsFiles,
+  type TlsSettings,
+} from "./grpc/index.ts";
 export { withMembers, type MemberClient } from "./member-client.ts";
 export { withPartitions, type PartitionClient } from "./partition-client.ts";
 export { signedIn } from "./sign-in.ts";

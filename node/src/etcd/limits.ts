@@ -9,6 +9,8 @@ export const etcdLimits = {
   requestFrameBytes: 64,
   /** A message may be larger than a request, so that the refusal of one can be read. */
   messageBytesMax: requestLimits.requestBytesMax + 512 * 1024,
+  /** One request of the JSON gateway. Base64 takes a third more than the bytes that it holds. */
+  json: { bytesMax: 4 * 1024 * 1024, depthMax: 90, valuesMax: 65_536 },
   /** A cluster without a leader for so long does not answer. */
   requestMsMax: 7000,
   /** How often a leader is looked for, and how often in vain, before streams end that want one. */

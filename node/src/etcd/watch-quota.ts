@@ -6,6 +6,10 @@ export class WatchQuota {
   #watches = 0;
   #keyBytes = 0;
 
+  get watches(): number {
+    return this.#watches;
+  }
+
   hasRoomFor(request: etcd.WatchCreateRequest): boolean {
     const keyBytes = this.#keyBytes + keyBytesOf(request);
     return this.#watches < limits.watchesMax && keyBytes <= limits.watchKeyBytesMax;

@@ -2,6 +2,7 @@
  * One stream of watches. Whoever reads slowly costs no memory: a watch is a place in the history,
  * and its next events are read when the client has taken the last ones.
  */
+import { once } from "node:events";
 import { etcd } from "@pyralog/chain/codec";
 import { checkWatchRequest, ClusterError, type Watcher } from "#cluster";
 import type { ClusterDoor } from "./cluster-door.ts";
@@ -38,11 +39,14 @@ export class WatchStream {
     this.#call = call;
   }
 
-  /** Until the client ends its side, or the call fails. */
+  /** Until the call is over. A client that only ends its side keeps its watches, as with etcd. */
   async run(): Promise<void> {
+    const { signal } = this.#call;
+    if (signal.aborted) return;
+    const over = once(signal, "abort");
     const timer = setInterval(() => this.#tellProgress(), limits.watchProgressMs).unref();
     try {
-      await Promise.race([this.#receive(), this.#send()]);
+      await Promise.race([this.#receive().then(() => over), this.#send(), over]);
     } finally {
       clearInterval(timer);
       this.#isOver = true;

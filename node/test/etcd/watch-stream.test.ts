@@ -13,7 +13,8 @@ import { WatchStream } from "../../src/etcd/watch-stream.ts";
 class Client implements StreamCall<etcd.WatchRequest, etcd.WatchResponse> {
   readonly commonName = undefined;
   readonly requestBytes = 0;
-  readonly signal = new AbortController().signal;
+  readonly #controller = new AbortController();
+  readonly signal = this.#controller.signal;
   readonly #said: etcd.WatchRequest[] = [];
   readonly #heard: etcd.WatchResponse[] = [];
   #wake: () => void = () => undefined;
@@ -36,9 +37,15 @@ class Client implements StreamCall<etcd.WatchRequest, etcd.WatchResponse> {
     this.say({ createRequest: { ...etcd.watchCreateRequestWire.empty(), key, ...rest } });
   }
 
-  leave(): void {
+  /** It says no more, and listens on. */
+  endRequests(): void {
     this.#isGone = true;
     this.#wake();
+  }
+
+  leave(): void {
+    this.#controller.abort();
+    this.endRequests();
   }
 
   async receive(): Promise<etcd.WatchRequest | undefined> {
@@ -125,6 +132,14 @@ describe("a stream of watches", () => {
       "2@1: created",
       `-1@1: created, canceled, ${duplicate}`,
     ]);
+  });
+
+  it("goes on after the client has ended its side", async () => {
+    client.create({});
+    client.endRequests();
+    assert.deepEqual(await client.heard(), ["0@1: created"]);
+    await put("a", "1");
+    assert.deepEqual(await client.heard(), ["0@2: put a=1"]);
   });
 
   it("is silent after a watch was cancelled", async () => {

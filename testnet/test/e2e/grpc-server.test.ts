@@ -48,7 +48,7 @@ describe("the data API's listener", () => {
     const asked = { wire, request: { key } };
     const unknown = await client.call("/etcdserverpb.KV/Guess", asked);
     assert.deepEqual([unknown.status, unknown.messages.length], [12, 0]);
-    const packed = await client.call(range, { ...asked, headers: { "grpc-encoding": "gzip" } });
+    const packed = await client.call(range, { ...asked, headers: { "grpc-encoding": "snappy" } });
     assert.equal(packed.status, 12);
     const keyless = await client.call(range, { wire, request: {} });
     assert.deepEqual([keyless.status, keyless.message], [3, "etcdserver: key is not provided"]);
@@ -126,17 +126,6 @@ describe("the data API's listener", () => {
       assert.deepEqual([status, messages.length], [0, 20]);
     }
   }).timeout(30_000);
-
-  it("gives a wide window to eight connections that bring data in bulk, and to no more", async () => {
-    const url = `http://127.0.0.1:${server.address.port}`;
-    const others = Array.from({ length: 9 }, () => new GrpcClient(url));
-    for (const other of others) assert.equal((await endOf(other.open(ingest).end())).status, 0);
-    const wide = others.filter(
-      ({ session }) => session.remoteSettings.initialWindowSize === mebibyte,
-    );
-    for (const other of others) other.close();
-    assert.equal(wide.length, 8);
-  });
 
   it("ends its calls when it stops, and takes no new ones", async () => {
     const stream = client.open("/etcdserverpb.Watch/Watch");

@@ -1,7 +1,7 @@
 /** What the listeners of a cluster have in common. */
 import { readFileSync } from "node:fs";
 import { textFromTcpAddress, type ClusterConfig, type TcpAddress } from "#config";
-import type { TlsSettings } from "#etcd";
+import type { TlsFiles, TlsSettings } from "#etcd";
 import { PortError } from "#ports";
 
 /** @throws PortError `LISTEN_FAILED` */
@@ -17,9 +17,13 @@ export async function listenAt(
 }
 
 export function tlsFrom(config: ClusterConfig): { readonly tls?: TlsSettings } {
-  const { certFile, keyFile, clientCaFile } = config;
-  if (certFile === "") return {};
-  const tls = { certificate: readFileSync(certFile, "utf8"), key: readFileSync(keyFile, "utf8") };
-  if (clientCaFile === "") return { tls };
-  return { tls: { ...tls, clientAuthorities: readFileSync(clientCaFile, "utf8") } };
+  if (config.certFile === "") return {};
+  const reread = (): TlsFiles => readTlsFiles(config);
+  return { tls: { ...reread(), reread } };
+}
+
+function readTlsFiles({ certFile, keyFile, clientCaFile }: ClusterConfig): TlsFiles {
+  const pair = { certificate: readFileSync(certFile, "utf8"), key: readFileSync(keyFile, "utf8") };
+  if (clientCaFile === "") return pair;
+  return { ...pair, clientAuthorities: readFileSync(clientCaFile, "utf8") };
 }

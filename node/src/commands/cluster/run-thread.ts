@@ -24,6 +24,7 @@ import {
   systemTimers,
 } from "#io";
 import type { Disk, Table } from "#ports";
+import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
 import { ThreadChain } from "./thread-chain.ts";
 import {
@@ -67,9 +68,12 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const chain = new ThreadChain({ order, member, crypto, log, tell });
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
-  const server = createEtcdServer({ backend: member, host, port, ...tls, log });
+  const self = await peerIdFromSecretKey(order.secretKey);
+  const hostNames = hostNamesOf(config, self);
+  const server = createEtcdServer({ backend: member, host, port, hostNames, ...tls, log });
   await listenAt(config.listen, server);
-  member.announce({ name: order.moniker, clientUrls: clientUrlsOf(order, server.address.port) });
+  const clientUrls = clientUrlsOf(config, { self, host, port: server.address.port });
+  member.announce({ name: order.moniker, clientUrls });
   tell({ kind: "open" });
 
   async function stop(): Promise<void> {
@@ -131,12 +135,4 @@ function foundersOf({ config, moniker }: ClusterOrder, self: string): readonly e
     clientUrls: [],
     isLearner: false,
   }));
-}
-
-/** None where it listens on all addresses: which of them others reach is not known here. */
-function clientUrlsOf({ config }: ClusterOrder, port: number): readonly string[] {
-  const { host = "" } = config.listen ?? {};
-  if (host === "0.0.0.0" || host === "::") return [];
-  const scheme = config.certFile === "" ? "http" : "https";
-  return [`${scheme}://${textFromTcpAddress({ host, port })}`];
 }

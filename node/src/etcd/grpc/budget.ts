@@ -1,6 +1,13 @@
 /** What all clients together may make the server hold, in bytes. */
+
+interface Waiter {
+  readonly bytes: number;
+  readonly admit: () => void;
+}
+
 export class Budget {
   readonly #bytesMax: number;
+  readonly #waiters = new Set<Waiter>();
   #bytes = 0;
 
   constructor(bytesMax: number) {
@@ -11,13 +18,53 @@ export class Budget {
     return this.#bytes;
   }
 
-  /** False where it is too much; it is counted all the same, and must be given back. */
-  take(bytes: number): boolean {
-    this.#bytes += bytes;
-    return this.#bytes <= this.#bytesMax;
+  /** Whether it is worth taking memory back from stalled clients. */
+  get isShort(): boolean {
+    return this.#waiters.size > 0 || this.#bytes > this.#bytesMax * 0.9;
   }
 
-  give(bytes: number): void {
-    this.#bytes -= bytes;
+  /** False also while others wait: they come first. */
+  hasRoomFor(bytes: number): boolean {
+    return this.#waiters.size === 0 && this.#fits(bytes);
+  }
+
+  /** Counts bytes whether they fit or not; a negative number gives them back. */
+  add(bytes: number): void {
+    this.#bytes += bytes;
+    if (bytes < 0) this.#admit();
+  }
+
+  /** Resolves once the bytes are counted, in order of arrival. Rejects when `signal` aborts. */
+  wait(bytes: number, signal: AbortSignal): Promise<void> {
+    return new Promise((resolve, reject) => {
+      signal.throwIfAborted();
+      const leave = (): void => {
+        this.#waiters.delete(waiter);
+        this.#admit();
+        reject(signal.reason);
+      };
+      const admit = (): void => {
+        signal.removeEventListener("abort", leave);
+        resolve();
+      };
+      const waiter = { bytes, admit };
+      signal.addEventListener("abort", leave, { once: true });
+      this.#waiters.add(waiter);
+      this.#admit();
+    });
+  }
+
+  #admit(): void {
+    for (const waiter of this.#waiters) {
+      if (!this.#fits(waiter.bytes)) return;
+      this.#waiters.delete(waiter);
+      this.#bytes += waiter.bytes;
+      waiter.admit();
+    }
+  }
+
+  /** What exceeds the whole budget fits once it is nearly idle: a busy server is never empty. */
+  #fits(bytes: number): boolean {
+    return this.#bytes + bytes <= this.#bytesMax || this.#bytes <= this.#bytesMax / 16;
   }
 }

@@ -1,82 +1,60 @@
 /**
- * One call: messages of the client one after another, answers as fast as the client takes them, and
- * a status at its end. Neither side makes the other hold more than the limits allow.
+ * One call: the client's messages one after another, responses as fast as the client reads them,
+ * and a status at its end. Neither side makes the other hold more than the limits allow.
  */
-import {
-  constants,
-  type IncomingHttpHeaders,
-  type OutgoingHttpHeaders,
-  type ServerHttp2Stream,
-} from "node:http2";
 import type { Budget } from "./budget.ts";
+import { Inbox } from "./inbox.ts";
 import { grpcLimits as limits } from "./limits.ts";
-import { framed, framedBytes, MessageReader } from "./message-reader.ts";
-import { encodeStatusMessage, GrpcError, statusCode, type Status } from "./status.ts";
-import { timeoutMsFrom } from "./timeout.ts";
+import { GrpcError, okStatus, tooManyRequests, type Status } from "./status.ts";
+import type { Transport } from "./transport.ts";
 
 export interface CallOptions {
-  readonly stream: ServerHttp2Stream;
-  readonly headers: IncomingHttpHeaders;
-  readonly messageBytesMax: number;
+  readonly transport: Transport;
   /** Of all calls together. */
   readonly requests: Budget;
   readonly replies: Budget;
-  /** The connections that have the wide window. */
-  readonly widened: Set<object>;
-  /** Of the certificate that the client showed, if any was asked for. */
-  readonly commonName: string | undefined;
 }
 
-const responseHeaders: OutgoingHttpHeaders = {
-  ":status": 200,
-  "content-type": "application/grpc",
-};
+/** A longer delay makes `setTimeout` fire at once. */
+const timerMsMax = 2 ** 31 - 1;
 
 export class GrpcCall {
   readonly commonName: string | undefined;
-  readonly #stream: ServerHttp2Stream;
-  readonly #headers: IncomingHttpHeaders;
-  readonly #options: CallOptions;
-  readonly #reader: MessageReader;
-  readonly #queue: Uint8Array[] = [];
-  readonly #deadline: NodeJS.Timeout | undefined;
-  #wake: (() => void) | undefined;
+  /** Resolves when the response has been sent whole, or the client is gone. */
+  readonly closed: Promise<void>;
+  /** Called for each message that is received. */
+  onMessage: (() => void) | undefined;
+  readonly #transport: Transport;
+  readonly #replies: Budget;
+  readonly #inbox: Inbox;
+  #deadline: NodeJS.Timeout | undefined;
   #controller: AbortController | undefined;
   /** Why nothing more is read or written. */
   #failure: GrpcError | undefined;
-  #hasEnded = false;
-  #isFinished = false;
-  #unreadBytes = 0;
+  #status: Status | undefined;
+  #isClosed = false;
+  #isWriting = false;
+  #wakeWriter: (() => void) | undefined;
+  #writtenMs = 0;
   #replyBytes = 0;
   #messageBytes = 0;
-  #trailers: OutgoingHttpHeaders = {};
 
-  constructor(options: CallOptions) {
-    const { stream, headers } = options;
-    this.commonName = options.commonName;
-    this.#options = options;
-    this.#stream = stream;
-    this.#headers = headers;
-    this.#reader = new MessageReader(options.messageBytesMax);
-    stream.on("data", (chunk: Buffer) => this.#received(chunk));
-    stream.once("end", () => this.#ended());
-    stream.once("close", () => this.#closed());
-    // Its close follows: whatever it was, nobody is there to be told.
-    stream.on("error", () => undefined);
-    stream.on("wantTrailers", () => {
-      stream.sendTrailers(this.#trailers);
-      this.#endOtherSide();
+  constructor({ transport, requests, replies }: CallOptions) {
+    this.commonName = transport.commonName;
+    this.#transport = transport;
+    this.#replies = replies;
+    this.#inbox = new Inbox({ transport, budget: requests, fail: (error) => this.fail(error) });
+    this.closed = new Promise((resolve) => {
+      transport.onClose(() => {
+        this.#closed();
+        resolve();
+      });
     });
-    const timeoutMs = timeoutMsFrom(this.header("grpc-timeout"));
-    if (timeoutMs !== undefined) {
-      this.#deadline = setTimeout(() => this.#expire(), timeoutMs).unref();
-    }
   }
 
   /** The first value of that name which the client sent along. */
   header(name: string): string | undefined {
-    const value = this.#headers[name];
-    return Array.isArray(value) ? value[0] : value;
+    return this.#transport.header(name);
   }
 
   /** Of the message that was received last. */
@@ -91,180 +69,159 @@ export class GrpcCall {
     return this.#controller.signal;
   }
 
-  /** Lets the client send more without waiting, in fewer frames: for calls that bring much. */
-  widen(): void {
-    const { session } = this.#stream;
-    const { widened } = this.#options;
-    if (session === undefined || widened.has(session)) return;
-    if (widened.size >= limits.wideConnectionsMax) return;
-    widened.add(session);
-    session.once("close", () => widened.delete(session));
-    const bytes = limits.wideWindowBytes;
-    session.settings({ initialWindowSize: bytes, maxFrameSize: bytes });
-    session.setLocalWindowSize(bytes);
+  /** Undefined until the call has ended. */
+  get status(): Status | undefined {
+    return this.#status ?? this.#failure;
   }
 
-  /** The next message; nothing after the last. @throws GrpcError once the call is over. */
+  expireIn(ms: number): void {
+    if (ms > timerMsMax) {
+      this.#deadline = setTimeout(() => this.expireIn(ms - timerMsMax), timerMsMax).unref();
+    } else if (ms > 0) this.#deadline = setTimeout(() => this.#expire(), ms).unref();
+    else this.#expire();
+  }
+
+  /** The next message; undefined after the last. @throws GrpcError once the call is over. */
   async receive(): Promise<Uint8Array | undefined> {
-    for (;;) {
-      const message = this.#queue.shift();
-      if (message !== undefined) {
-        this.#taken(message);
-        return message;
-      }
-      if (this.#failure !== undefined) throw this.#failure;
-      if (this.#hasEnded) return undefined;
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve;
-      });
+    const message = await this.#inbox.next();
+    this.#throwIfOver();
+    if (message === undefined) return undefined;
+    this.#messageBytes = message.length;
+    this.onMessage?.();
+    return message;
+  }
+
+  /**
+   * Resolves when the client takes more. A message given as a function is encoded again after a
+   * wait for memory, instead of being held meanwhile. @throws GrpcError once the call is over.
+   */
+  async send(message: Uint8Array | (() => Uint8Array)): Promise<void> {
+    this.#throwIfOver();
+    const isRepeatable = typeof message === "function";
+    let bytes = isRepeatable ? message() : message;
+    if (isRepeatable && !this.hasRoomFor(bytes.length)) {
+      const { length } = bytes;
+      bytes = new Uint8Array(0);
+      await this.waitForRoom(length);
+      bytes = message();
     }
+    this.#holdReply(bytes.length);
+    await this.#write(bytes);
   }
 
-  /** Resolves when the client takes more. @throws GrpcError once the call is over. */
-  async send(message: Uint8Array): Promise<void> {
-    if (this.#failure !== undefined) throw this.#failure;
-    this.#begin(message.length);
-    if (this.#stream.write(framed(message))) {
-      this.#sent();
-      return;
-    }
-    this.#cutOffIfStuck();
-    await new Promise<void>((resolve) => {
-      const go = (): void => {
-        this.#stream.off("drain", go).off("close", go);
-        resolve();
-      };
-      this.#stream.once("drain", go).once("close", go);
-    });
-    this.#stream.setTimeout(0);
-    this.#sent();
+  /** The one response of a unary call, and its end. */
+  async answer(message: Uint8Array): Promise<void> {
+    this.#throwIfOver();
+    this.#holdReply(message.length);
+    if (message.length <= limits.replyBytesAlways) return this.#finish(okStatus, message);
+    this.#status = okStatus;
+    await this.#write(message);
   }
 
-  /** The one answer of a unary call, and its end. */
-  answer(message: Uint8Array): void {
-    if (this.#isFinished || this.#stream.destroyed) return;
-    this.#begin(message.length);
-    this.#finish({ status: statusCode.ok, message: "" }, framed(message));
+  hasRoomFor(replyBytes: number): boolean {
+    return replyBytes <= limits.replyBytesAlways || this.#replies.hasRoomFor(replyBytes);
   }
 
-  /** Ends the call; what is under way on the other side of it fails. */
+  /** Reserves memory for the next response. @throws GrpcError once the call is over. */
+  async waitForRoom(replyBytes: number): Promise<void> {
+    await this.#replies.wait(replyBytes, this.signal);
+    this.#replyBytes += replyBytes;
+    this.#throwIfOver();
+  }
+
+  /** Ends the call, after the message that is being written. */
   end(status: Status): void {
-    if (this.#isFinished || this.#stream.destroyed) return;
-    this.#finish(status);
+    if (this.#status !== undefined || this.#isClosed) return;
+    if (this.#isWriting) this.#status = status;
+    else this.#finish(status);
   }
 
   /** Ends it from outside. Whoever serves it learns so by its next step. */
   fail(error: GrpcError): void {
-    this.end(error);
     this.#over(error);
+    this.end(error);
   }
 
-  #begin(length: number): void {
-    const { replies } = this.#options;
-    const isAlone = replies.bytes === 0;
-    this.#replyBytes += length;
-    // The largest answer is given as well, if nobody else waits for one.
-    if (!replies.take(length) && !isAlone && length > limits.replyBytesAlways) {
-      const message = "etcdserver: too many requests";
-      throw new GrpcError({ code: "BUSY", message, facts: { length } });
+  /** Resets the call if its client has held memory that is short, and moved nothing since then. */
+  resetIfStalled(sinceMs: number, short: { requests: boolean; replies: boolean }): void {
+    const isUnsent = this.#isWriting || this.#status !== undefined;
+    if (short.replies && isUnsent && this.#writtenMs < sinceMs) this.#transport.abort();
+    else if (short.requests && this.#inbox.isStalledSince(sinceMs)) this.fail(tooManyRequests());
+  }
+
+  /** Gives its memory back, once it is closed and its method has returned. */
+  release(): void {
+    this.#inbox.release();
+    this.#holdReply(0);
+  }
+
+  #holdReply(bytes: number): void {
+    const isReserved = this.#replyBytes > 0;
+    const isOverdrawn = this.#replies.bytes + bytes > limits.replyBytesOverdrawnMax;
+    if (isOverdrawn && !isReserved && !this.hasRoomFor(bytes)) throw tooManyRequests();
+    this.#replies.add(bytes - this.#replyBytes);
+    this.#replyBytes = bytes;
+  }
+
+  async #write(message: Uint8Array): Promise<void> {
+    this.#isWriting = true;
+    this.#writtenMs = performance.now();
+    try {
+      for await (const piece of this.#transport.pieces(message)) {
+        if (!this.#isClosed && !this.#transport.sink.write(piece)) await this.#drained();
+        if (this.#isClosed) return;
+        this.#writtenMs = performance.now();
+      }
+    } catch (error) {
+      this.#transport.abort();
+      throw error;
+    } finally {
+      this.#isWriting = false;
+      this.#holdReply(0);
     }
-    if (!this.#stream.headersSent) {
-      this.#stream.respond(responseHeaders, { waitForTrailers: true });
-    }
+    if (this.#status !== undefined) this.#finish(this.#status);
   }
 
-  #sent(): void {
-    this.#options.replies.give(this.#replyBytes);
-    this.#replyBytes = 0;
-  }
-
-  #finish({ status, message }: Status, last?: Uint8Array): void {
-    this.#isFinished = true;
-    clearTimeout(this.#deadline);
-    this.#trailers = { "grpc-status": String(status) };
-    if (message !== "") this.#trailers["grpc-message"] = encodeStatusMessage(message);
-    const stream = this.#stream;
-    if (!stream.headersSent) {
-      stream.respond({ ...responseHeaders, ...this.#trailers }, { endStream: true });
-      this.#endOtherSide();
-    } else if (last === undefined) stream.end();
-    else stream.end(last);
-    this.#cutOffIfStuck();
-  }
-
-  /**
-   * What the client still sends is not wanted. Most often its end is on the way already, and the
-   * trailers must leave before the stream is reset.
-   */
-  #endOtherSide(): void {
-    if (this.#hasEnded) return;
-    setImmediate(() => {
-      if (!this.#hasEnded) this.#stream.close(constants.NGHTTP2_NO_ERROR);
+  #drained(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wakeWriter = resolve;
+      this.#transport.sink.once("drain", resolve);
     });
   }
 
-  #cutOffIfStuck(): void {
-    const { NGHTTP2_CANCEL } = constants;
-    this.#stream.setTimeout(limits.unsentMsMax, () => this.#stream.close(NGHTTP2_CANCEL));
-  }
-
-  #received(chunk: Buffer): void {
-    if (this.#isFinished) return;
-    // A view without Buffer's ways: its `slice` would not copy.
-    this.#reader.push(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
-    this.#unreadBytes += chunk.length;
-    if (!this.#options.requests.take(chunk.length)) {
-      this.fail(new GrpcError({ code: "BUSY", message: "etcdserver: too many requests" }));
-      return;
-    }
-    try {
-      for (let next = this.#reader.take(); next !== undefined; next = this.#reader.take()) {
-        this.#queue.push(next);
-      }
-    } catch (error) {
-      if (!(error instanceof GrpcError)) throw error;
-      this.fail(error);
-      return;
-    }
-    if (this.#queue.length === 0) return;
-    const isFull =
-      this.#queue.length >= limits.messagesQueuedMax || this.#unreadBytes >= limits.queuedBytesMax;
-    if (isFull) this.#stream.pause();
-    this.#wake?.();
-  }
-
-  #taken(message: Uint8Array): void {
-    this.#messageBytes = message.length;
-    const bytes = Math.min(framedBytes(message.length), this.#unreadBytes);
-    this.#unreadBytes -= bytes;
-    this.#options.requests.give(bytes);
-    if (this.#queue.length === 0 && this.#stream.isPaused()) this.#stream.resume();
-  }
-
-  #ended(): void {
-    this.#hasEnded = true;
-    this.#wake?.();
+  #finish(status: Status, last?: Uint8Array): void {
+    this.#status = status;
+    this.#writtenMs = performance.now();
+    clearTimeout(this.#deadline);
+    this.#inbox.close();
+    this.#transport.finish(status, last);
   }
 
   #expire(): void {
-    const message = "context deadline exceeded";
-    this.fail(new GrpcError({ code: "DEADLINE_EXCEEDED", message }));
+    this.fail(new GrpcError({ code: "DEADLINE_EXCEEDED", message: "context deadline exceeded" }));
+    // The status would wait behind a message that the client no longer wants.
+    if (this.#isWriting) this.#transport.abort();
   }
 
   #closed(): void {
+    this.#isClosed = true;
     clearTimeout(this.#deadline);
-    this.#sent();
-    this.#options.requests.give(this.#unreadBytes);
-    this.#unreadBytes = 0;
+    this.#wakeWriter?.();
     // Most calls are over by now, and an error costs more than all else here.
-    if (this.#isFinished) return;
+    if (this.#status !== undefined) return;
     this.#over(new GrpcError({ code: "CANCELLED", message: "context canceled" }));
   }
 
   #over(error: GrpcError): void {
     if (this.#failure !== undefined) return;
     this.#failure = error;
+    this.#inbox.close();
     this.#controller?.abort(error);
-    this.#wake?.();
+  }
+
+  #throwIfOver(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#status === undefined) return;
+    throw new GrpcError({ code: "CANCELLED", message: "context canceled" });
   }
 }

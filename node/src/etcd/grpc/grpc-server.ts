@@ -1,203 +1,198 @@
 /**
  * gRPC over HTTP/2, without a library of it: `node:http2` brings frames, windows, PING and GOAWAY,
- * and what gRPC adds is a few headers. It knows no service; methods come by their paths.
+ * and what gRPC adds is a few headers. It knows no service; methods come by their paths. Requests
+ * that are not gRPC, over either version of HTTP, go to a handler of their own.
  */
+import { createServer as createHttp1Server, type IncomingMessage } from "node:http";
 import {
-  createSecureServer,
-  createServer,
-  type Http2Server,
+  createServer as createHttp2Server,
+  Http2ServerRequest,
+  Http2ServerResponse,
   type IncomingHttpHeaders,
   type ServerHttp2Session,
   type ServerHttp2Stream,
+  type ServerOptions,
 } from "node:http2";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
+import type { Writable } from "node:stream";
 import { TLSSocket } from "node:tls";
-import type { Log } from "#ports";
-import { Budget } from "./budget.ts";
-import { GrpcCall } from "./call.ts";
+import { Calls, type CallsOptions } from "./calls.ts";
+import type { TlsSettings } from "./certificates.ts";
+import { GrpcTransport } from "./grpc-transport.ts";
 import { grpcLimits as limits } from "./limits.ts";
-import type { Method, Methods } from "./method.ts";
-import { GrpcError, statusCode, type Status } from "./status.ts";
+import { Listener } from "./listener.ts";
 
-export interface TlsSettings {
-  /** PEM, each. */
-  readonly certificate: string;
-  readonly key: string;
-  /** Clients must show a certificate that one of these has signed. */
-  readonly clientAuthorities?: string;
-}
-
-export interface GrpcServerOptions {
-  readonly methods: Methods;
+export interface GrpcServerOptions extends CallsOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsSettings | undefined;
   readonly messageBytesMax: number;
-  readonly log: Log;
-  /** What a failure that is none of ours tells the client; nothing where nobody foresaw it. */
-  readonly statusOf: (error: unknown) => Status | undefined;
+  /** Answers what is not gRPC. */
+  readonly http?: (exchange: HttpExchange, calls: Calls) => Promise<void>;
 }
+
+/** A request over HTTP/1.1 or HTTP/2, and its response. */
+export interface HttpExchange {
+  readonly request: IncomingMessage | Http2ServerRequest;
+  readonly response: Writable & {
+    readonly headersSent: boolean;
+    writeHead(status: number, headers: Readonly<Record<string, string | number>>): unknown;
+  };
+  readonly commonName: string | undefined;
+  /** Called once: when the response has been sent whole, or the client is gone. */
+  readonly onClose: (listener: () => void) => void;
+}
+
+const unlimited = 2 ** 32 - 1;
+
+/**
+ * Where the defaults of `node:http2` would end the connection of a client that etcd serves. What
+ * they guard against is bounded for all connections together instead, by calls and by bytes.
+ */
+const http2Options: ServerOptions = {
+  settings: {
+    initialWindowSize: limits.streamWindowBytes,
+    maxFrameSize: limits.streamWindowBytes,
+    maxHeaderListSize: limits.headerBytesMax,
+  },
+  // In megabytes; a long response counts.
+  maxSessionMemory: 16_384,
+  maxHeaderListPairs: limits.headerBytesMax / 32,
+  // Each cancelled watch is a reset, and a frame that crosses a reset of ours counts as invalid.
+  streamResetBurst: unlimited,
+  streamResetRate: unlimited,
+  maxSessionInvalidFrames: unlimited,
+};
 
 export class GrpcServer {
   readonly #options: GrpcServerOptions;
-  readonly #server: Http2Server;
+  readonly #calls: Calls;
+  readonly #listener: Listener;
   readonly #sessions = new Set<ServerHttp2Session>();
-  readonly #widened = new Set<object>();
-  readonly #calls = new Set<GrpcCall>();
-  readonly #requests = new Budget(limits.requestBytesInFlightMax);
-  readonly #replies = new Budget(limits.replyBytesInFlightMax);
+  /** A stream may keep its request open, and an idle connection stays, as with etcd. */
+  readonly #http1 = createHttp1Server({
+    maxHeaderSize: limits.headerBytesMax,
+    headersTimeout: limits.handshakeMsMax,
+    requestTimeout: 0,
+    keepAliveTimeout: 0,
+  });
 
   constructor(options: GrpcServerOptions) {
     this.#options = options;
-    this.#server = createHttp2Server(options.tls);
-    this.#server.on("session", (session) => this.#welcome(session));
-    this.#server.on("stream", (stream, headers) => void this.#serve(stream, headers));
+    const http2 = createHttp2Server(http2Options);
+    http2.on("session", (session) => this.#welcome(session));
+    // Without a listener for "upgrade", a request that offers one is served like any other.
+    this.#http1.on("request", (request, response) => this.#serveHttp1(request, response));
+    this.#listener = new Listener({
+      ...options,
+      http1: (socket) => this.#http1.emit("connection", socket.setMaxListeners(0)),
+      http2: (socket) => http2.emit("connection", socket),
+    });
+    this.#calls = new Calls(options);
   }
 
   /** @throws the system's error where it cannot listen. */
-  listen(): Promise<void> {
-    const { host, port } = this.#options;
-    return new Promise((resolve, reject) => {
-      this.#server.once("error", reject);
-      this.#server.listen({ host, port }, () => {
-        this.#server.off("error", reject);
-        resolve();
-      });
-    });
+  async listen(): Promise<void> {
+    await this.#listener.listen();
+    // It has no port of its own, and begins to track its connections only on this event.
+    this.#http1.emit("listening");
   }
 
   /** Where it listens, once it does. */
   get address(): AddressInfo {
-    const address = this.#server.address();
-    if (typeof address === "object" && address !== null) return address;
-    throw new Error("The server does not listen.");
+    return this.#listener.address;
   }
 
   /** Calls under way end with `UNAVAILABLE`; connections close behind them. */
-  close(): Promise<void> {
-    const stopped = new GrpcError({ code: "STOPPED", message: "etcdserver: server stopped" });
-    return new Promise((resolve) => {
-      const cutOff = setTimeout(() => {
-        for (const session of this.#sessions) session.destroy();
-      }, limits.stopMsMax);
-      this.#server.close(() => {
-        clearTimeout(cutOff);
-        resolve();
-      });
-      for (const call of this.#calls) call.fail(stopped);
-      for (const session of this.#sessions) session.close();
-    });
+  async close(): Promise<void> {
+    const closed = this.#listener.close();
+    this.#calls.stop();
+    for (const session of this.#sessions) session.close();
+    setImmediate(() => this.#http1.close());
+    await closed;
   }
 
   #welcome(session: ServerHttp2Session): void {
+    const commonName = commonNameOf(session.socket);
+    const pings = setInterval(() => ping(session), limits.pingIntervalMs).unref();
     this.#sessions.add(session);
-    session.once("close", () => this.#sessions.delete(session));
+    session.once("close", () => {
+      clearInterval(pings);
+      this.#sessions.delete(session);
+    });
     session.on("error", (error) => {
       this.#options.log.write("debug", "A client's connection failed.", { err: error });
     });
+    session.on("stream", (stream, headers) => this.#serveHttp2({ stream, headers, commonName }));
+    session.setLocalWindowSize(limits.connectionWindowBytes);
   }
 
-  async #serve(stream: ServerHttp2Stream, headers: IncomingHttpHeaders): Promise<void> {
-    if (!isGrpc(headers)) {
-      stream.on("error", () => undefined);
-      stream.respond({ ":status": 415 }, { endStream: true });
+  #serveHttp2(opened: {
+    readonly stream: ServerHttp2Stream;
+    readonly headers: IncomingHttpHeaders;
+    readonly commonName: string | undefined;
+  }): void {
+    const { stream, headers, commonName } = opened;
+    // Its close follows: whatever it was, nobody is there to be told.
+    stream.on("error", () => undefined);
+    // After a reset without an error code, a paused stream would never close by itself.
+    stream.once("aborted", () => stream.destroy());
+    const path = headers[":path"] ?? "";
+    if (/^application\/grpc(?:$|[+;])/.test(headers["content-type"] ?? "")) {
+      const { messageBytesMax } = this.#options;
+      const transport = new GrpcTransport({ stream, headers, commonName, messageBytesMax });
+      if (!transport.refuseBadHeaders()) void this.#calls.serve(path, transport);
       return;
     }
-    const call = new GrpcCall({
-      stream,
-      headers,
-      messageBytesMax: this.#options.messageBytesMax,
-      requests: this.#requests,
-      replies: this.#replies,
-      widened: this.#widened,
-      commonName: commonNameOf(stream),
-    });
-    this.#calls.add(call);
-    try {
-      await run(this.#methodFor(headers), call);
-    } catch (error) {
-      call.end(this.#statusFrom(error, headers[":path"]));
-    } finally {
-      this.#calls.delete(call);
+    const request = new Http2ServerRequest(stream, headers, {}, []);
+    const response = new Http2ServerResponse(stream);
+    if (this.#calls.method(path) !== undefined) return void response.writeHead(415).end();
+    const onClose = (listener: () => void): void => void stream.once("close", listener);
+    this.#serveHttp({ request, response, commonName, onClose });
+  }
+
+  #serveHttp1(request: IncomingMessage, response: HttpExchange["response"]): void {
+    const { socket } = request;
+    const onClose = (listener: () => void): void => {
+      const closed = (): void => {
+        socket.off("close", closed);
+        response.off("close", closed);
+        listener();
+      };
+      // A pipelined response that waits for its turn is not told that the connection closed.
+      socket.once("close", closed);
+      response.once("close", closed);
+    };
+    this.#serveHttp({ request, response, commonName: commonNameOf(socket), onClose });
+  }
+
+  #serveHttp(exchange: HttpExchange): void {
+    const { http, log } = this.#options;
+    const { request, response } = exchange;
+    for (const side of [request, response]) side.on("error", () => undefined);
+    if (http === undefined) {
+      response.writeHead(404, {});
+      response.end();
+      return;
     }
-  }
-
-  #methodFor(headers: IncomingHttpHeaders): Method {
-    const path = headers[":path"] ?? "";
-    const { methods } = this.#options;
-    const encoding = headers["grpc-encoding"] ?? "identity";
-    const method = Object.hasOwn(methods, path) ? methods[path] : undefined;
-    if (method !== undefined && encoding === "identity") return method;
-    const message = `grpc: Decompressor is not installed for grpc-encoding "${String(encoding)}"`;
-    throw new GrpcError({
-      code: "UNIMPLEMENTED",
-      message: method === undefined ? unknownText(path, methods) : message,
+    http(exchange, this.#calls).catch((error: unknown) => {
+      log.write("error", "An HTTP request failed unforeseen.", { err: error });
+      response.destroy();
     });
   }
-
-  #statusFrom(error: unknown, path = ""): Status {
-    if (error instanceof GrpcError) return error;
-    const status = this.#options.statusOf(error);
-    if (status !== undefined) return status;
-    this.#options.log.write("error", "A call failed unforeseen.", { path, err: error });
-    return { status: statusCode.internal, message: "etcdserver: internal error" };
-  }
 }
 
-async function run(method: Method, call: GrpcCall): Promise<void> {
-  if (method.kind === "stream") {
-    await method.serve(call);
-    call.end({ status: statusCode.ok, message: "" });
-    return;
-  }
-  const request = await call.receive();
-  if (request === undefined) {
-    throw new GrpcError({ code: "MESSAGE_INVALID", message: "grpc: no request was sent" });
-  }
-  call.answer(await method.answer(request, call));
+function ping(session: ServerHttp2Session): void {
+  if (session.closed || session.destroyed) return;
+  const timer = setTimeout(() => session.destroy(), limits.pingMsMax).unref();
+  session.ping(() => clearTimeout(timer));
 }
 
-function createHttp2Server(tls: TlsSettings | undefined): Http2Server {
-  const options = {
-    settings: {
-      maxConcurrentStreams: limits.streamsPerConnectionMax,
-      initialWindowSize: limits.windowBytes,
-      maxHeaderListSize: limits.headerBytesMax,
-    },
-    // In megabytes. A long answer counts, and beyond this the connection's next calls are refused:
-    // what waits is bounded by the budget of all calls instead.
-    maxSessionMemory: 4096,
-  };
-  const server =
-    tls === undefined
-      ? createServer(options)
-      : createSecureServer({
-          ...options,
-          cert: tls.certificate,
-          key: tls.key,
-          minVersion: "TLSv1.2",
-          ...(tls.clientAuthorities === undefined
-            ? {}
-            : { ca: tls.clientAuthorities, requestCert: true, rejectUnauthorized: true }),
-        });
-  server.maxConnections = limits.connectionsMax;
-  return server;
-}
-
-function isGrpc(headers: IncomingHttpHeaders): boolean {
-  const type = headers["content-type"] ?? "";
-  return headers[":method"] === "POST" && /^application\/grpc(?:$|[+;])/.test(type);
-}
-
-function commonNameOf({ session }: ServerHttp2Stream): string | undefined {
-  const socket = session?.socket;
+function commonNameOf(socket: Socket): string | undefined {
   if (!(socket instanceof TLSSocket) || !socket.authorized) return undefined;
-  const name = socket.getPeerCertificate().subject.CN;
+  // A certificate may have an empty subject, and name its owner in an extension only.
+  const { subject }: Partial<ReturnType<TLSSocket["getPeerCertificate"]>> =
+    socket.getPeerCertificate() ?? {};
+  const name = subject?.CN;
   return Array.isArray(name) ? name[0] : name;
-}
-
-function unknownText(path: string, methods: Methods): string {
-  const [, service = "", method = ""] = path.split("/");
-  const isKnown = Object.keys(methods).some((known) => known.startsWith(`/${service}/`));
-  return isKnown ? `unknown method ${method} for service ${service}` : `unknown service ${service}`;
 }

@@ -1,4 +1,6 @@
 export type { GrpcCall } from "./call.ts";
+export type { Calls } from "./calls.ts";
+export type { TlsFiles, TlsSettings } from "./certificates.ts";
 export {
   type Caller,
   type Method,
@@ -8,6 +10,9 @@ export {
   unary,
 } from "./method.ts";
 export { GrpcClient, type GrpcClientOptions, type GrpcMethod } from "./grpc-client.ts";
-export { GrpcServer, type TlsSettings } from "./grpc-server.ts";
-export { GrpcError, statusCode, textWithStatus, type Status } from "./status.ts";
+export { GrpcServer, type HttpExchange } from "./grpc-server.ts";
+export { tooLarge } from "./message-reader.ts";
+export { GrpcError, statusCode, statusName, textWithStatus, type Status } from "./status.ts";
 export { grpcLimits } from "./limits.ts";
+export { timeoutMsFrom } from "./timeout.ts";
+export { pieceBytes, type Decoder, type Transport } from "./transport.ts";

@@ -1,28 +1,39 @@
 /** What one listener of gRPC gives to all its clients together, and to each. */
 import { assert } from "@pyralog/chain/base";
 
+const mebibyte = 1024 * 1024;
+
 export const grpcLimits = {
-  connectionsMax: 900,
-  /** Calls under way on one connection; each watch stream is one. */
-  streamsPerConnectionMax: 1000,
-  /** What a connection may send before we have read it, in one call or in all: HTTP/2's default. */
-  windowBytes: 65_535,
-  /** The same on a connection that has brought data in bulk. */
-  wideWindowBytes: 1024 * 1024,
-  /** Each of their calls may hold a window unread, so they are few. Others keep the default. */
-  wideConnectionsMax: 8,
-  /** Messages of one call that came and are not taken yet, before it is read no further. */
-  messagesQueuedMax: 16,
+  /** Fewer where the process may not open that many files besides the reserved ones. */
+  connectionsMax: 65_536,
+  /** File descriptors left to storage and the other ports; at most half of all. */
+  filesReserved: 4096,
+  /** Calls in progress, cancelled ones included until their work ends. A watch stream is one. */
+  callsMax: 65_536,
+  /** HTTP/2 flow control: what a client may send before it has been read. */
+  streamWindowBytes: mebibyte,
+  connectionWindowBytes: 16 * mebibyte,
+  /** Request bytes that wait for a busy call, before it is read no further. */
   queuedBytesMax: 256 * 1024,
-  /** Bytes of requests that are not taken yet, of all calls together. */
-  requestBytesInFlightMax: 64 * 1024 * 1024,
-  /** Bytes of answers that clients have not taken yet, of all calls together. */
-  replyBytesInFlightMax: 128 * 1024 * 1024,
-  /** An answer of this size is given however many wait. */
+  /** Requests of all calls together, from their first byte until they are handled. */
+  requestBytesInFlightMax: 192 * mebibyte,
+  /** A request of this size is accepted however many are in flight. */
+  requestBytesAlways: 1024,
+  /** Responses that clients have not read yet. Beyond it, large reads and events wait. */
+  replyBytesInFlightMax: 256 * mebibyte,
+  /** Responses that cannot be produced again, such as those of writes, may go up to this. */
+  replyBytesOverdrawnMax: 448 * mebibyte,
+  /** A response of this size is sent however many are in flight. */
   replyBytesAlways: 64 * 1024,
-  headerBytesMax: 16 * 1024,
-  /** A client that takes nothing of what waits for it for so long is cut off. */
-  unsentMsMax: 60_000,
+  /** While memory is short, a call whose client has moved no bytes for this long is reset. */
+  stalledMsMax: 15_000,
+  headerBytesMax: 64 * 1024,
+  /** For the TLS handshake, the first bytes, and the headers of an HTTP/1.1 request. */
+  handshakeMsMax: 120_000,
+  /** Dead peers are found as etcd finds them: by TCP keepalive and by HTTP/2 pings. */
+  tcpKeepAliveMs: 30_000,
+  pingIntervalMs: 2 * 3_600_000,
+  pingMsMax: 20_000,
   /** How long calls may take to end once the server stops. */
   stopMsMax: 1000,
 } as const;
@@ -30,4 +41,8 @@ export const grpcLimits = {
 assert(
   grpcLimits.replyBytesAlways < grpcLimits.replyBytesInFlightMax,
   "what is always given fits what may wait",
+);
+assert(
+  grpcLimits.replyBytesInFlightMax < grpcLimits.replyBytesOverdrawnMax,
+  "writes are answered while reads wait",
 );

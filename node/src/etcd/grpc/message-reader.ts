@@ -1,7 +1,8 @@
 /**
  * Cuts a stream of bytes into gRPC's messages: a byte that tells whether the message is compressed,
- * its length in four bytes, and the message. Nothing here is compressed.
+ * its length in four bytes, and the message.
  */
+import { gunzipSync } from "node:zlib";
 import { concatBytes } from "@pyralog/chain/base";
 import { GrpcError } from "./status.ts";
 
@@ -9,12 +10,15 @@ const prefixBytes = 5;
 
 export class MessageReader {
   readonly #messageBytesMax: number;
+  readonly #isGzip: boolean;
   #chunks: Uint8Array[] = [];
   #length = 0;
   /** Of the message that is under way. */
   #size: number | undefined;
 
-  constructor(messageBytesMax: number) {
+  /** The limit holds for a message as it travels, and again after decompression. */
+  constructor(messageBytesMax: number, { isGzip = false }: { readonly isGzip?: boolean } = {}) {
+    this.#isGzip = isGzip;
     this.#messageBytesMax = messageBytesMax;
   }
 
@@ -39,22 +43,46 @@ export class MessageReader {
     this.#length -= end;
     if (whole.length === end) this.#chunks.shift();
     else this.#chunks[0] = whole.subarray(end);
-    return whole.subarray(prefixBytes, end);
+    const message = whole.subarray(prefixBytes, end);
+    return whole[0] === 0 ? message : this.#inflated(message);
+  }
+
+  /** No more bytes come. @throws GrpcError if they ended inside a message. */
+  end(): undefined {
+    if (this.#length === 0) return undefined;
+    throw new GrpcError({ code: "MESSAGE_INVALID", message: "unexpected EOF" });
+  }
+
+  #inflated(compressed: Uint8Array): Uint8Array {
+    const bytesMax = this.#messageBytesMax;
+    try {
+      const { buffer, byteOffset, length } = gunzipSync(compressed, { maxOutputLength: bytesMax });
+      return new Uint8Array(buffer, byteOffset, length);
+    } catch (cause) {
+      if (cause instanceof RangeError) {
+        const message = `grpc: received message after decompression larger than max ${bytesMax}`;
+        throw new GrpcError({ code: "MESSAGE_TOO_LARGE", message });
+      }
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      const message = `grpc: failed to decompress the received message: ${reason}`;
+      throw new GrpcError({ code: "MESSAGE_INVALID", message, cause });
+    }
   }
 
   #readPrefix(): number {
     const start = this.#first(prefixBytes);
-    const isCompressed = start[0];
-    if (isCompressed !== 0) {
-      const message = "grpc: compressed flag set with identity or empty encoding";
+    const [flag = 0] = start;
+    if (flag > (this.#isGzip ? 1 : 0)) {
+      const message =
+        flag === 1
+          ? "grpc: compressed flag set with identity or empty encoding"
+          : `grpc: received unexpected payload format ${flag}`;
       throw new GrpcError({ code: "MESSAGE_INVALID", message });
     }
     let size = 0;
     for (let at = 1; at < prefixBytes; at++) size = size * 256 + (start[at] ?? 0);
     if (size <= this.#messageBytesMax) return size;
-    const limit = `${String(size)} vs. ${String(this.#messageBytesMax)}`;
-    const message = `grpc: received message larger than max (${limit})`;
-    throw new GrpcError({ code: "MESSAGE_TOO_LARGE", message });
+    throw tooLarge(size, this.#messageBytesMax);
   }
 
   /** The first chunk, made at least so long. What follows is not copied with it. */
@@ -74,14 +102,30 @@ export class MessageReader {
   }
 }
 
-export function framedBytes(length: number): number {
-  return prefixBytes + length;
+export function tooLarge(bytes: number, bytesMax: number): GrpcError {
+  const message = `grpc: received message larger than max (${bytes} vs. ${bytesMax})`;
+  return new GrpcError({ code: "MESSAGE_TOO_LARGE", message });
+}
+
+interface Framing {
+  readonly isCompressed?: boolean;
+}
+
+/** The five bytes before a message. */
+export function prefixOf({ length }: Uint8Array, { isCompressed }: Framing): Uint8Array {
+  return Uint8Array.of(
+    isCompressed === true ? 1 : 0,
+    length >>> 24,
+    length >>> 16,
+    length >>> 8,
+    length,
+  );
 }
 
 /** A message as it travels. */
-export function framed(message: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(framedBytes(message.length));
-  new DataView(frame.buffer).setUint32(1, message.length);
+export function framed(message: Uint8Array, framing: Framing = {}): Uint8Array {
+  const frame = new Uint8Array(prefixBytes + message.length);
+  frame.set(prefixOf(message, framing));
   frame.set(message, prefixBytes);
   return frame;
 }

@@ -7,9 +7,21 @@ import { GrpcError } from "./status.ts";
 /** What a unary method may know of its call. */
 export type Caller = Pick<GrpcCall, "header" | "commonName" | "requestBytes" | "signal">;
 
+/** The messages of a method, for transports that do not carry protobuf. */
+interface Wires {
+  readonly request: Message<unknown>;
+  readonly response: Message<unknown>;
+}
+
 export type Method =
-  | { readonly kind: "unary"; answer(request: Uint8Array, caller: Caller): Promise<Uint8Array> }
-  | { readonly kind: "stream"; serve(call: GrpcCall): Promise<void> };
+  | {
+      readonly kind: "unary";
+      readonly wires: Wires;
+      /** Whether the request changes nothing, so that it may be answered a second time. */
+      readonly isRepeatable?: ((request: Uint8Array) => boolean) | undefined;
+      answer(request: Uint8Array, caller: Caller): Promise<Uint8Array>;
+    }
+  | { readonly kind: "stream"; readonly wires: Wires; serve(call: GrpcCall): Promise<void> };
 
 /** By path: `/etcdserverpb.KV/Range`. */
 export type Methods = Readonly<Record<string, Method>>;
@@ -20,6 +32,7 @@ export function unary<Request, Response>(
 ): Method {
   return {
     kind: "unary",
+    wires,
     answer: async (bytes, caller) =>
       encoded(wires.response, await run(decoded(wires.request, bytes), caller)),
   };
@@ -32,19 +45,14 @@ export interface StreamCall<Request, Response> extends Caller {
 }
 
 export function streaming<Request, Response>(
-  wires: {
-    readonly request: Message<Request>;
-    readonly response: Message<Response>;
-    /** Whether clients bring data in bulk. */
-    readonly isWide?: boolean;
-  },
+  wires: { readonly request: Message<Request>; readonly response: Message<Response> },
   run: (call: StreamCall<Request, Response>) => Promise<void>,
 ): Method {
   return {
     kind: "stream",
-    serve: (call) => {
-      if (wires.isWide === true) call.widen();
-      return run({
+    wires,
+    serve: (call) =>
+      run({
         commonName: call.commonName,
         header: (name) => call.header(name),
         get requestBytes() {
@@ -57,9 +65,11 @@ export function streaming<Request, Response>(
           const bytes = await call.receive();
           return bytes === undefined ? undefined : decoded(wires.request, bytes);
         },
-        send: (response) => call.send(encoded(wires.response, response)),
-      });
-    },
+        send: (response) =>
+          call.send(
+            response instanceof Uint8Array ? response : () => wires.response.encode(response),
+          ),
+      }),
   };
 }
 

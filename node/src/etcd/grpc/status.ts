@@ -9,12 +9,16 @@ export const statusCode = {
   invalidArgument: 3,
   deadlineExceeded: 4,
   notFound: 5,
+  alreadyExists: 6,
   permissionDenied: 7,
   resourceExhausted: 8,
   failedPrecondition: 9,
+  aborted: 10,
+  outOfRange: 11,
   unimplemented: 12,
   internal: 13,
   unavailable: 14,
+  dataLoss: 15,
   unauthenticated: 16,
 } as const;
 
@@ -22,6 +26,8 @@ export interface Status {
   readonly status: number;
   readonly message: string;
 }
+
+export const okStatus: Status = { status: statusCode.ok, message: "" };
 
 /**
  * A call that ends otherwise than it was asked to:
@@ -71,10 +77,21 @@ export class GrpcError extends ChainError<GrpcErrorCode> implements Status {
   }
 }
 
-/** As a client of Go writes a status out: its name is that of the code, with a capital. */
-export function textWithStatus({ status, message }: Status): string {
+export function tooManyRequests(): GrpcError {
+  return new GrpcError({ code: "BUSY", message: "etcdserver: too many requests" });
+}
+
+/** As Go's gRPC spells it. */
+export function statusName(status: number): string {
+  if (status === statusCode.ok) return "OK";
+  if (status === statusCode.cancelled) return "Canceled";
   const name = Object.entries(statusCode).find(([, code]) => code === status)?.[0] ?? "unknown";
-  return `rpc error: code = ${name.charAt(0).toUpperCase()}${name.slice(1)} desc = ${message}`;
+  return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
+}
+
+/** As a client of Go writes a status out. */
+export function textWithStatus({ status, message }: Status): string {
+  return `rpc error: code = ${statusName(status)} desc = ${message}`;
 }
 
 /** Percent-encoded as gRPC wants it: what is not printable ASCII, and the sign itself. */

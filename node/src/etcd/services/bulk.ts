@@ -8,7 +8,7 @@ import { answerReads } from "../read-stream.ts";
 export function bulkMethods(door: ClusterDoor): Methods {
   return {
     "/pyralog.cluster.v1.Bulk/Ingest": streaming(
-      { request: etcd.packedBatchWire, response: etcd.bulkReceiptWire, isWide: true },
+      { request: etcd.packedBatchWire, response: etcd.bulkReceiptWire },
       (call) => ingest(door, call),
     ),
     "/pyralog.cluster.v1.Bulk/Read": streaming(

@@ -17,7 +17,7 @@ describe("messages out of a stream of bytes", () => {
     const cuts = fc.array(fc.integer({ min: 1, max: 30 }), { minLength: 1 });
     fc.assert(
       fc.property(messages, cuts, (sent, lengths) => {
-        const bytes = concatBytes(sent.map(framed));
+        const bytes = concatBytes(sent.map((message) => framed(message)));
         const reader = new MessageReader(100);
         const received: Uint8Array[] = [];
         for (let [start, turn] = [0, 0]; start < bytes.length; turn++) {

@@ -1,0 +1,111 @@
+/**
+ * The requests of one call. A message is decoded only when the method asks for it, and a client
+ * that is ahead of the method is slowed down by flow control.
+ */
+import type { Budget } from "./budget.ts";
+import { grpcLimits as limits } from "./limits.ts";
+import { GrpcError, tooManyRequests } from "./status.ts";
+import type { Transport } from "./transport.ts";
+
+export interface InboxOptions {
+  readonly transport: Pick<Transport, "source" | "decoder">;
+  readonly budget: Budget;
+  /** Ends the call, which must then `close` the inbox. */
+  readonly fail: (error: GrpcError) => void;
+}
+
+export class Inbox {
+  readonly #options: InboxOptions;
+  #waiter: ((message: Uint8Array | undefined) => void) | undefined;
+  #hasEnded = false;
+  #isClosed = false;
+  #isPaused = false;
+  /** Of the message that the method works on. */
+  #takenBytes = 0;
+  #countedBytes = 0;
+  #activeMs = 0;
+
+  constructor(options: InboxOptions) {
+    this.#options = options;
+    const { source } = options.transport;
+    source.on("data", (chunk: Buffer) => this.#received(chunk));
+    source.once("end", () => {
+      this.#hasEnded = true;
+      this.#deliver();
+    });
+  }
+
+  /** The next message; undefined after the last one, and once the inbox is closed. */
+  next(): Promise<Uint8Array | undefined> {
+    return new Promise((resolve) => {
+      this.#takenBytes = 0;
+      if (this.#isClosed) return resolve(undefined);
+      this.#waiter = resolve;
+      this.#deliver();
+    });
+  }
+
+  /** Whether the client began a message and has sent nothing since that time. */
+  isStalledSince(ms: number): boolean {
+    return this.#waiter !== undefined && this.#countedBytes > 0 && this.#activeMs < ms;
+  }
+
+  /** Whatever the client still sends is discarded. */
+  close(): void {
+    this.#isClosed = true;
+    this.#waiter?.(undefined);
+    this.#waiter = undefined;
+    if (this.#isPaused) this.#options.transport.source.resume();
+  }
+
+  /** The call is over, and its method has returned. */
+  release(): void {
+    this.#options.budget.add(-this.#countedBytes);
+    this.#countedBytes = 0;
+  }
+
+  #received(chunk: Buffer): void {
+    if (this.#isClosed) return;
+    this.#activeMs = performance.now();
+    // A view without Buffer's ways: its `slice` would not copy.
+    const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length);
+    this.#options.transport.decoder.push(bytes);
+    this.#deliver();
+  }
+
+  #deliver(): void {
+    if (this.#isClosed) return;
+    const { decoder } = this.#options.transport;
+    try {
+      const waiter = this.#waiter;
+      if (waiter === undefined) return this.#regulate();
+      const message = decoder.take() ?? (this.#hasEnded ? decoder.end() : undefined);
+      if (message === undefined && !this.#hasEnded) return this.#regulate();
+      this.#takenBytes = message?.length ?? 0;
+      this.#regulate();
+      this.#waiter = undefined;
+      waiter(message);
+    } catch (error) {
+      if (!(error instanceof GrpcError)) throw error;
+      this.#options.fail(error);
+    }
+  }
+
+  /** Pauses or resumes the client, and counts what it makes the server hold. @throws GrpcError */
+  #regulate(): void {
+    const { transport, budget } = this.#options;
+    const { source, decoder } = transport;
+    const isNeeded = this.#waiter !== undefined && this.#takenBytes === 0;
+    const isAhead = !isNeeded && decoder.length >= limits.queuedBytesMax;
+    if (isAhead && !this.#isPaused) source.pause();
+    if (!isAhead && this.#isPaused) source.resume();
+    this.#isPaused = isAhead;
+    // A paused stream still receives its window, into a buffer that emits no events.
+    const bytes = decoder.length + this.#takenBytes + (isAhead ? limits.streamWindowBytes : 0);
+    const more = bytes - this.#countedBytes;
+    const fits = more <= 0 || bytes <= limits.requestBytesAlways || budget.hasRoomFor(more);
+    if (!fits) throw tooManyRequests();
+    budget.add(more);
+    this.#countedBytes = bytes;
+  }
+}

@@ -1,0 +1,35 @@
+/** How the messages of one call travel: as gRPC over HTTP/2, or as JSON over HTTP. */
+import type { Readable, Writable } from "node:stream";
+import type { Status } from "./status.ts";
+
+/** Cuts a request body into protobuf messages. */
+export interface Decoder {
+  /** Bytes that were pushed and are not taken yet. */
+  readonly length: number;
+  push(chunk: Uint8Array): void;
+  /** The next message, once it is complete. @throws GrpcError */
+  take(): Uint8Array | undefined;
+  /** The body has ended: the message that this implies, if any. @throws GrpcError if truncated */
+  end(): Uint8Array | undefined;
+}
+
+export interface Transport {
+  /** Of the client's certificate, if one was verified. */
+  readonly commonName: string | undefined;
+  readonly source: Readable;
+  readonly decoder: Decoder;
+  readonly sink: Writable;
+  /** The first value of this metadata key. */
+  header(name: string): string | undefined;
+  /** Called once: when the response has been sent whole, or the client is gone. */
+  onClose(listener: () => void): void;
+  /** Sends the response headers if they are due, and gives what to write to `sink`. */
+  pieces(message: Uint8Array): AsyncIterable<Uint8Array>;
+  /** Ends the response, after one last small message if there is one. */
+  finish(status: Status, last?: Uint8Array): void;
+  /** Drops the call with whatever is unsent. */
+  abort(): void;
+}
+
+/** A large message is written in pieces of this size, so that a slow client shows progress. */
+export const pieceBytes: number = 256 * 1024;
