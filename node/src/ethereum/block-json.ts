@@ -39,7 +39,6 @@ export function waitingToJson({ bytes, sender }: WaitingTx): JsonObject {
     from: data(sender),
     blockHash: null,
     blockNumber: null,
-    blockTimestamp: null,
     transactionIndex: null,
   };
 }

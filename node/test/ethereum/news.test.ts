@@ -136,7 +136,7 @@ describe("a filter", () => {
     const client = new Listener();
     const filter = await port.result("eth_newPendingTransactionFilter", true);
     await subscribe({ port, client }, ["newPendingTransactions", true]);
-    const whole = await port.result("eth_getTransactionByHash", await deploy(port, 0));
+    const { result: whole } = await port.answer("eth_getTransactionByHash", await deploy(port, 0));
     assert.deepEqual((await port.answer("eth_getFilterChanges", filter)).result, [whole]);
     port.runTimersOut();
     assert.deepEqual(
