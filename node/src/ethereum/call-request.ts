@@ -46,6 +46,9 @@ const provenanceFields = [
   "yParity",
 ] as const;
 
+/** MetaMask and web3.js leave in what they need for themselves, to show a fee or to sign. */
+const clientFields = ["estimatedBaseFee", "chain", "hardfork", "common"] as const;
+
 const names = [
   "from",
   "to",
@@ -65,6 +68,7 @@ const names = [
   "authorizationList",
   ...blobFields,
   ...provenanceFields,
+  ...clientFields,
 ] as const;
 
 type RequestFields = Fields<(typeof names)[number]>;

@@ -78,6 +78,7 @@ describe("a request to the Ethereum port", () => {
       ["eth_feeHistory", "0x5", "latest", [10, 20, 30]],
       ["eth_feeHistory", "0x5", "pending", [10, 20, 30]],
       ["eth_estimateGas", payment],
+      ["eth_estimateGas", { ...payment, type: "0x2", gasLimit: "0xffff", estimatedBaseFee: "0x1" }],
       ["eth_getTransactionCount", from, "pending"],
       ["eth_call", { to: bob.address, data: "0xf0002ea9" }, "latest"],
     ];
