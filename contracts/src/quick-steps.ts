@@ -12,6 +12,9 @@ export type State = Parameters<Handler>[0];
 
 const wordBytes = 32;
 const wordBits = 256;
+/** As many as a number holds exactly. */
+const bytesAtOnce = 6;
+const byteValues = Array.from({ length: 256 }, (_, value) => BigInt(value));
 
 /**
  * By the opcode, what a step costs beside its fixed price. Nothing where memory would grow, too
@@ -149,7 +152,30 @@ export const quickHandlers: ReadonlyMap<number, Handler> = new Map<number, Handl
       own.read(Number(stack.pop()), 1, true)[0] = Number(BigInt.asUintN(8, stack.pop()));
     },
   ],
+  // PUSH1 to PUSH32
+  ...Array.from({ length: wordBytes }, (_, index) => [0x60 + index, pushOf(index + 1)] as const),
 ]);
+
+/** There are zeros behind the end of the code. */
+function pushOf(size: number): Handler {
+  const first = size % bytesAtOnce || bytesAtOnce;
+  return (state) => {
+    const { code, programCounter: start } = state;
+    let value = numberAt(code, start, first);
+    for (let at = start + first; at < start + size; at += bytesAtOnce) {
+      value = (value << 48n) | numberAt(code, at, bytesAtOnce);
+    }
+    state.programCounter += size;
+    state.stack.push(value);
+  };
+}
+
+// oxlint-disable-next-line max-params -- it is called for every step
+function numberAt(code: Uint8Array, start: number, size: number): bigint {
+  let number = 0;
+  for (let at = start; at < start + size; at++) number = number * 256 + (code[at] ?? 0);
+  return (number < 256 ? byteValues[number] : undefined) ?? BigInt(number);
+}
 
 function power(base: bigint, exponent: bigint): bigint {
   let result = 1n;

@@ -6,6 +6,7 @@
 import type { Common } from "@ethereumjs/common";
 import { EVMError, getOpcodesForHF, type EVMOpts } from "@ethereumjs/evm";
 import { stepGasCountedMax, stepSurcharges, type CpuMeter, type Pricing } from "./cpu-meter.ts";
+import { useQuickJumpAnalysis } from "./jump-analysis.ts";
 import { limits } from "./limits.ts";
 import { quickHandlers, quickPrices, type State } from "./quick-steps.ts";
 import type { Turns } from "./turns.ts";
@@ -81,6 +82,7 @@ export class RunAhead {
       baseFee: fee,
       ...(dynamicGas ? { gasFunction } : {}),
       logicFunction: async (state) => {
+        if (state.shouldDoJumpAnalysis) useQuickJumpAnalysis(state.interpreter);
         const gas = dynamicGas ? Number(this.#gasBefore - state.gasLeft) : fee;
         this.#meter.consume(Math.min(gas, countedMax) + surcharge);
         this.#haltIfExhausted();

@@ -48,6 +48,13 @@ const small = fc.integer({ min: 0, max: 90 });
 const push = word.map((value) => `7f${hexFromBytes(bigEndian(value, 32))}`);
 const part = fc.oneof(
   { weight: 4, arbitrary: push },
+  {
+    weight: 3,
+    // Operands of every length, with bytes that look like JUMPDEST.
+    arbitrary: fc
+      .array(fc.oneof(fc.nat(255), fc.constant(0x5b)), { minLength: 1, maxLength: 32, size: "max" })
+      .map((bytes) => hex(0x5f + bytes.length) + bytes.map(hex).join("")),
+  },
   { weight: 8, arbitrary: fc.constantFrom(...plain).map(hex) },
   {
     weight: 3,
@@ -58,7 +65,10 @@ const part = fc.oneof(
       ),
   },
   // Over an invalid step, if there is something but zero: to where the code says itself.
-  { weight: 1, arbitrary: fc.constantFrom("5860070156fefe5b", "5860080157fefe5b5b") },
+  {
+    weight: 1,
+    arbitrary: fc.constantFrom("5860070156fefe5b", "5860080157fefe5b5b", "5860060156605b"),
+  },
 );
 /** What is on top goes to memory and out. */
 const end = "5f5260205260405260806000f3";
@@ -99,6 +109,15 @@ describe("contracts that run ahead", () => {
     });
     await fc.assert(property, { numRuns: 1_000 });
     assert.ok(ends.has("returned") && ends.has("out of gas") && ends.has("stack underflow"));
+  });
+
+  it("read zeros behind the end of the code, and do not jump into an operand", async () => {
+    for (const code of ["6003565b62ff", "600456605b00", "56", "7f01"]) {
+      const sent = { code, gas: 100 };
+      const [own, wanted] = [await run("ahead", sent), await run("steps", sent)];
+      assert.deepEqual(own.exceptionError, wanted.exceptionError);
+      assert.deepEqual(own.runState?.stack.getStack(), wanted.runState?.stack.getStack());
+    }
   });
 
   it("loop as long as there is gas", async () => {
