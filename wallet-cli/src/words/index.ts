@@ -6,6 +6,7 @@ import { keyWire, type Any, type Message } from "@pyralog/chain/codec";
 import { govWires } from "@pyralog/governance/gov";
 import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
+import { contractSentences } from "./contracts.ts";
 import { govSentences } from "./gov.ts";
 import { fieldsText } from "./unknown.ts";
 import type { Sentence, Speaker } from "./sentence.ts";
@@ -25,6 +26,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...stakingSentences,
     ...govSentences,
     ...acrossSentences,
+    ...contractSentences,
     ...shieldedSentences,
   ].map((each) => [each.typeUrl, each]),
 );
