@@ -97,7 +97,7 @@ export class ContractChain {
 
   /** The address of a contract with this code. */
   async deploy(code: string): Promise<string> {
-    const { told } = await this.run({ data: initCode(code) });
+    const { told } = await this.run({ data: initCode(code), gasLimit: 6_000_000n });
     if (told.error !== "") throw new Error(told.error);
     return `0x${hexFromBytes(told.contract)}`;
   }

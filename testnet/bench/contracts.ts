@@ -1,7 +1,7 @@
 /**
  * What contracts cost. The sketch: the EVM does about 8 million gas a CPU-second here. A token
  * transfer uses 34,000, so 4 ms; a native one is a signature check and a dozen writes, a tenth of
- * that. A block of 10 million gas takes a second or two, whatever it is spent on.
+ * that. 10 million gas, or CPU units, take a second or two, whatever they are spent on.
  */
 import { hexFromBytes } from "@pyralog/chain/base";
 import { bob, carol } from "@pyralog/testnet/kit";
@@ -86,7 +86,7 @@ async function microsOf(ground: ContractChain, txs: readonly Uint8Array[]): Prom
   return (user + system) / txs.length;
 }
 
-/** A block whose one transaction burns all the gas that there is. */
+/** A block whose one transaction exhausts its gas or its CPU meter. */
 async function reportBurner(report: Report, { name, code, data }: Burner): Promise<void> {
   const ground = await ContractChain.begin({ node: { invariants: false } });
   const to = await ground.deploy(code);
@@ -98,7 +98,8 @@ async function reportBurner(report: Report, { name, code, data }: Burner): Promi
     const done = await carryOut(ground.chain.application.finalizeBlock(request));
     ground.chain.commit();
     const [result] = done.value.txResults;
-    if (result?.log !== "out of gas") throw new Error(`it ends by itself: ${result?.log}`);
+    if (!/^out of gas|^CPU limit/.test(result?.log ?? ""))
+      throw new Error(`it ends by itself: ${result?.log}`);
     held.push(done.longestMs);
     whole.push(done.totalMs);
   }

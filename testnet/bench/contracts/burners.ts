@@ -1,4 +1,4 @@
-/** Contracts that do one thing until no gas is left. */
+/** Contracts that do one thing until their gas or the CPU meter is exhausted. */
 
 export interface Burner {
   readonly name: string;
@@ -18,7 +18,7 @@ const pair = [
 ]
   .map((word) => word.padStart(64, "0"))
   .join("");
-/** As many as one call can pay for out of a block's gas: none of them lets others have a turn. */
+/** As many as the CPU meter allows in one call. */
 const pairsMax = 34;
 
 /** All data to memory; then for ever: the pairing of what is there, its answer dropped. */
@@ -28,6 +28,12 @@ export const burners: readonly Burner[] = [
   { name: "loops", code: "5b5f56", data: "0x" },
   // Of an account without code.
   { name: "calls", code: `5b${"5f5f5f5f5f60ff5af150".repeat(200)}5f56`, data: "0x" },
+  // Of itself with one byte of input, on which it jumps and stops; 24,000 bytes of code follow.
+  {
+    name: "calls of large code",
+    code: `366014575b5f5f60015f305afa50600456fefefe5b00${"6001".repeat(12_000)}`,
+    data: "0x",
+  },
   // The gas that is left, always into the same slot.
   { name: "writes", code: `5b${"5a5f55".repeat(600)}5f56`, data: "0x" },
   { name: "single pairings", code: pairing, data: `0x${pair}` },

@@ -6,8 +6,8 @@ describe("contracts on simulated validators", function () {
   this.timeout(600_000);
 
   it("leave the same state on every node, and every coin, under faults", async () => {
-    const often = { nodes: 4, faultyMs: 30_000, calmMs: 5_000, txEveryMs: 500 };
-    const result = await runSeed(drawOptions(11, { ...often, contracts: true }));
+    const often = { nodes: 4, faultyMs: 30_000, calmMs: 5_000, txEveryMs: 400 };
+    const result = await runSeed(drawOptions(14, { ...often, contracts: true }));
     assert.equal(result.violation, undefined, describeFailure(result));
     for (const deed of contractDeeds) assert.ok(result.contracts.has(deed), `no ${deed}`);
   });

@@ -43,6 +43,8 @@ const programs = {
       "6101205f205f5500",
     ].join(""),
   },
+  /** Adds points of BLS12-381 for ever: little gas, and many units of the CPU meter. */
+  adder: { begins: "", code: "5b5f5f6102005f600d5afa505f56" },
   loop: { begins: "", code: "5b5f56" },
 } satisfies Record<string, Program>;
 

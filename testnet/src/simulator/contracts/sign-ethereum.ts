@@ -13,14 +13,15 @@ export interface EthereumDraft {
   readonly to: Uint8Array;
   readonly value: bigint;
   readonly data: Uint8Array;
+  readonly tip: bigint;
 }
 
 export function signEthereum(
-  { nonce, gasLimit, to, value, data }: EthereumDraft,
+  { nonce, gasLimit, to, value, data, tip }: EthereumDraft,
   { secretKey, crypto }: Pick<SimAccount, "secretKey"> & { readonly crypto: SimCrypto },
 ): Uint8Array {
-  const price = baseFeeOf(simGasPrice);
-  const fields = [ethereumChainId(simChainId), nonce, 0n, price, gasLimit, to, value, data, []];
+  const price = baseFeeOf(simGasPrice) + tip;
+  const fields = [ethereumChainId(simChainId), nonce, tip, price, gasLimit, to, value, data, []];
   const digest = keccak256(typed(fields));
   const { signature, recovery } = crypto.signRecoverably({ secretKey, digest });
   const [r, s] = [signature.subarray(0, 32), signature.subarray(32)].map(fromBigEndian);

@@ -12,6 +12,7 @@ import {
   type Prng,
 } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
+import { baseFeeOf } from "@pyralog/contracts";
 import { sendMessage, signTx } from "@pyralog/wallet-cli/client";
 import { violation } from "#checkers";
 import { accountOf } from "../node-contents.ts";
@@ -40,6 +41,8 @@ const contractDeedNames = [
   "token transfer",
   "overdraft",
   "endless loop",
+  "CPU exhaustion",
+  "replacement",
   "diary entry",
   "stake",
   "stake taken back",
@@ -55,6 +58,7 @@ export const contractDeeds: readonly ContractDeed[] = contractDeedNames;
 const ends: ReadonlyMap<ContractDeed, string> = new Map([
   ["overdraft", "execution reverted"],
   ["endless loop", "out of gas"],
+  ["CPU exhaustion", "CPU limit exceeded"],
   ["stake taken back", "execution reverted"],
 ]);
 
@@ -74,6 +78,7 @@ interface Plan {
   readonly data?: Uint8Array;
   readonly value?: bigint;
   readonly gasLimit?: bigint;
+  readonly tip?: bigint;
 }
 
 type Drawn = Required<Pick<Plan, "deed" | "to" | "value">>;
@@ -124,6 +129,12 @@ export class SimContracts {
     const tx = isCosmos
       ? this.#cosmosPayment(by, { sequence: nonce, accountNumber })
       : this.#ethereum(by, { nonce, plan });
+    if (plan.deed === "replacement") {
+      // Without a tip, and perhaps to another node: either of the two may get into a block.
+      const first = this.#ethereum(by, { nonce, plan: { ...plan, tip: 0n } });
+      this.#options.sent(first);
+      void this.#pick(running)?.node?.mempool.submit(first);
+    }
     this.#options.sent(tx);
     const makes = contractAddress(by.bytes, nonce);
     this.#waiting.set(hexFromBytes(sha256(tx)), { ...plan, makes });
@@ -140,9 +151,9 @@ export class SimContracts {
     { secretKey }: SimAccount,
     { nonce, plan }: { readonly nonce: bigint; readonly plan: Plan },
   ): Uint8Array {
-    const { to = emptyBytes, data = emptyBytes, value = 0n, gasLimit = gas } = plan;
+    const { to = emptyBytes, data = emptyBytes, value = 0n, gasLimit = gas, tip = 0n } = plan;
     const { crypto } = this.#options;
-    return signEthereum({ nonce, to, data, value, gasLimit }, { secretKey, crypto });
+    return signEthereum({ nonce, to, data, value, gasLimit, tip }, { secretKey, crypto });
   }
 
   #cosmosPayment(
@@ -170,6 +181,8 @@ export class SimContracts {
     "token transfer": ({ deed, to, value }) => this.#use("token", { deed, data: words(to, value) }),
     overdraft: ({ deed, to }) => this.#use("token", { deed, data: words(to, tokenSupply + 1n) }),
     "endless loop": ({ deed }) => this.#use("loop", { deed, gasLimit: gasOfLoop }),
+    "CPU exhaustion": ({ deed }) => this.#use("adder", { deed }),
+    replacement: (drawn) => ({ ...drawn, tip: baseFeeOf(simGasPrice) / 10n }),
     "diary entry": ({ deed, value }) => this.#use("diary", { deed, value }),
     stake: (drawn) => this.#stake(drawn, 0n),
     "stake taken back": (drawn) => this.#stake(drawn, 1n),
@@ -208,7 +221,8 @@ export class SimContracts {
       if (sent === undefined) continue;
       this.#waiting.delete(key);
       const { deed, program, makes } = sent;
-      if (response.txResults[index]?.log !== (ends.get(deed) ?? "")) continue;
+      const [end] = response.txResults[index]?.log.split(":") ?? [];
+      if (end !== (ends.get(deed) ?? "")) continue;
       this.done.set(deed, (this.done.get(deed) ?? 0) + 1);
       if (program === undefined) continue;
       this.#made.set(program, [...(this.#made.get(program) ?? []), makes]);
