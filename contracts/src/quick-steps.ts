@@ -158,7 +158,7 @@ export const quickHandlers: ReadonlyMap<number, Handler> = new Map<number, Handl
 
 /** There are zeros behind the end of the code. */
 function pushOf(size: number): Handler {
-  const first = size % bytesAtOnce || bytesAtOnce;
+  const first = ((size - 1) % bytesAtOnce) + 1;
   return (state) => {
     const { code, programCounter: start } = state;
     let value = numberAt(code, start, first);
