@@ -1,7 +1,7 @@
 /** The data port as gRPC clients see it, whatever does the framing underneath. */
 import assert from "node:assert/strict";
 import { once } from "node:events";
-import { connect } from "node:http2";
+import { connect, constants } from "node:http2";
 import { gzipSync } from "node:zlib";
 import * as grpc from "@grpc/grpc-js";
 import { bytesFromText } from "@pyralog/chain/base";
@@ -149,6 +149,17 @@ describe("the data port, for gRPC clients", function () {
       assert.equal((await endOf(stream.end(framed(putBytes)))).status, status, timeout);
     }
     assert.equal(backend.machine.revision, 3);
+  });
+
+  it("resets a stream whose deadline passes while its response is unread", async () => {
+    await put(aClient(), new Uint8Array(mebibyte));
+    const request = etcd.rangeRequestWire.encode({ ...etcd.rangeRequestWire.empty(), key });
+    const stream = aRawClient().open("/etcdserverpb.KV/Range", { "grpc-timeout": "500m" });
+    const [headers] = await once(stream.end(framed(request)), "response");
+    // On a slow machine the deadline may pass before the response begins.
+    if (headers["grpc-status"] === "4") return;
+    await once(stream, "close");
+    assert.equal(stream.rstCode, constants.NGHTTP2_CANCEL);
   });
 
   it("keeps a watch whose client has ended its side, until it is cancelled", async () => {

@@ -68,7 +68,8 @@ export class JsonTransport implements Transport {
   }
 
   abort(): void {
-    this.sink.destroy();
+    // Without an error, HTTP/2 would tell the client that the response is complete.
+    this.sink.destroy(new Error("The response was dropped."));
   }
 
   #whole(status: Status, last?: Uint8Array): Reply {

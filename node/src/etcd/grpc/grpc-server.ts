@@ -135,8 +135,9 @@ export class GrpcServer {
     const { stream, headers, commonName } = opened;
     // Its close follows: whatever it was, nobody is there to be told.
     stream.on("error", () => undefined);
-    // After a reset without an error code, a paused stream would never close by itself.
-    stream.once("aborted", () => stream.destroy());
+    // After a reset without an error code, a paused stream would never close by itself. The event
+    // also comes before a reset of our own is sent, which destroying at once would suppress.
+    stream.once("aborted", () => setImmediate(() => stream.destroy()));
     const path = headers[":path"] ?? "";
     if (/^application\/grpc(?:$|[+;])/.test(headers["content-type"] ?? "")) {
       const { messageBytesMax } = this.#options;

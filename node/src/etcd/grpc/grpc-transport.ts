@@ -105,7 +105,6 @@ export class GrpcTransport implements Transport {
 
   abort(): void {
     this.sink.close(constants.NGHTTP2_CANCEL);
-    this.sink.destroy();
   }
 
   #isGone(): boolean {
