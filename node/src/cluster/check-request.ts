@@ -12,6 +12,7 @@ import { watchedRange } from "./watches.ts";
 export const requestLimits = {
   operationsMax: 128,
   requestBytesMax: 1_572_864,
+  responseBytesMax: 1024 * 1024 * 1024,
   /** Of a user or role name, a grant's prefix, a split key and a peer URL. etcd has none. */
   nameBytesMax: 4096,
   /** Of a role with its permissions, or a user with its roles: each is one table entry. */

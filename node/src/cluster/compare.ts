@@ -1,47 +1,66 @@
 /** The conditions of a transaction. */
-import { compareBytes, emptyBytes } from "@pyralog/chain/base";
+import { compareBytes, finish, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { keyRange } from "./key-range.ts";
-import type { KeyHistory, Version } from "./key-history.ts";
+import { isSingle, keyRange } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
+import { createRevisionOf, recordOf, versionOf, type Found } from "./version-fields.ts";
+import type { Place } from "./version-records.ts";
+import { noRow } from "./version-rows.ts";
 
-/** Whether it holds for every key in its range; for a key that is missing too, if it is one. */
+/** Whether it holds now, without a pause. */
 export function holds(keyspace: Keyspace, compare: etcd.Compare): boolean {
+  return finish(holdsBefore(keyspace, { compare, before: keyspace.versions.present }));
+}
+
+/**
+ * Whether it holds for every key in its range; for a key that is missing too, if it is one.
+ * @yields between batches of keys
+ */
+export function* holdsBefore(
+  keyspace: Keyspace,
+  { compare, before }: { readonly compare: etcd.Compare; readonly before: Place },
+): Work<boolean> {
+  const range = keyRange(compare.key, compare.rangeEnd);
   let isAny = false;
-  for (const history of keyspace.versions.histories(keyRange(compare.key, compare.rangeEnd))) {
-    if (history.count === 0) continue;
-    isAny = true;
-    if (!isResult(compare.result, difference(keyspace, { compare, history }))) return false;
+  for (const batch of keyspace.versions.batches(range)) {
+    for (const history of batch) {
+      const found = { history, row: history.rowBefore(before) };
+      if (found.row === noRow) continue;
+      isAny = true;
+      if (!isResult(compare.result, difference(keyspace, { compare, found }))) return false;
+    }
+    if (!isSingle(range)) yield;
   }
   if (isAny) return true;
   // A missing key is at version and revision zero, but it has no value that could be compared.
   if (compare.target === etcd.compareTarget.value) return false;
-  return isResult(compare.result, difference(keyspace, { compare }));
-}
-
-interface Candidate {
-  readonly compare: etcd.Compare;
-  readonly history?: KeyHistory;
+  return isResult(compare.result, order(0, operandOf(compare)));
 }
 
 /** Below zero where the key's own part is the smaller one. */
-function difference(keyspace: Keyspace, { compare, history }: Candidate): number {
+function difference(
+  { versions, leases }: Keyspace,
+  { compare, found }: { readonly compare: etcd.Compare; readonly found: Found },
+): number {
   const { version, create, mod, value } = etcd.compareTarget;
-  if (compare.target === version) return order(history?.count, compare.version);
-  if (compare.target === create) return order(history?.created, compare.createRevision);
-  if (compare.target === mod) return order(history?.newest?.main, compare.modRevision);
-  if (compare.target === value) {
-    return compareBytes(valueOf(keyspace, history?.newest), compare.value);
-  }
-  return order(keyspace.leases.leaseOf(history?.key ?? ""), compare.lease);
+  const { history, row } = found;
+  const operand = operandOf(compare);
+  if (compare.target === version) return order(versionOf(versions, found), operand);
+  if (compare.target === create) return order(createRevisionOf(versions, found), operand);
+  if (compare.target === mod) return order(versions.revisionOf(row), operand);
+  if (compare.target === value) return compareBytes(recordOf(versions, found).value, compare.value);
+  const lease = history.isNewest(row) ? leases.leaseOf(history.key) : undefined;
+  return order(lease ?? recordOf(versions, found).lease, operand);
 }
 
-function valueOf({ versions }: Keyspace, version?: Version): Uint8Array {
-  return version === undefined ? emptyBytes : versions.read(version).value;
+function operandOf(compare: etcd.Compare): bigint {
+  const { version, create, mod } = etcd.compareTarget;
+  if (compare.target === version) return compare.version;
+  if (compare.target === create) return compare.createRevision;
+  return compare.target === mod ? compare.modRevision : compare.lease;
 }
 
-function order(found: number | bigint | undefined, other: bigint): number {
-  const one = BigInt(found ?? 0);
+function order(one: number | bigint, other: bigint): number {
   return one < other ? -1 : one > other ? 1 : 0;
 }
 

@@ -79,6 +79,11 @@ const refusals = {
   CLUSTER_ID_MISMATCH: refusal(failedPrecondition, "cluster ID mismatch"),
 
   REQUEST_TOO_LARGE: refusal(invalidArgument, "request is too large"),
+  RESPONSE_TOO_LARGE: refusal(
+    resourceExhausted,
+    "response exceeds 1 GiB: read with a limit; what the request wrote has taken effect",
+  ),
+  STATE_REPLACED: refusal(unavailable, "member installed a snapshot before it could answer"),
   NAME_TOO_LONG: refusal(
     invalidArgument,
     "name, prefix, split key or URL is too long: use at most 4096 bytes",

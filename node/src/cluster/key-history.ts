@@ -1,4 +1,5 @@
 /** What became of one key: its versions, in order, as far as they are kept. */
+import type { Place } from "./version-records.ts";
 import { noRow, type VersionRow, type VersionRows } from "./version-rows.ts";
 
 /** Made for whoever asks, and good until the next cleaning. */
@@ -45,15 +46,28 @@ export class KeyHistory {
     return (this.#newest = this.#all.add(version, this.#newest));
   }
 
+  isNewest(row: number): boolean {
+    return row === this.#newest;
+  }
+
   /** The version that is valid at the revision; a deletion is none. */
   at(revision: number): Version | undefined {
-    let version = this.newest;
-    // Most questions are about the present.
-    if (version !== undefined && version.main > revision) {
-      const rows = this.#rows();
-      version = this.#version(rows[this.#all.countUntil(rows, revision) - 1]);
+    return this.#version(this.rowBefore({ main: revision + 1, sub: 0 }));
+  }
+
+  /** The row of the last version before the place; `noRow` if the key did not exist there. */
+  rowBefore(place: Place): number {
+    const all = this.#all;
+    let row = this.#newest;
+    // Most questions are about the present or shortly before it, and need no list.
+    for (let steps = 0; row !== noRow && !all.isBefore(row, place); steps++) {
+      const rows = steps === listedMin ? this.#rows() : undefined;
+      row =
+        rows === undefined
+          ? all.previousOf(row)
+          : (rows[all.countUntil(rows, place.main) - 1] ?? noRow);
     }
-    return version?.isDeletion === true ? undefined : version;
+    return row === noRow || all.isDeletion(row) ? noRow : row;
   }
 
   /** @yields its versions from the revision on */
@@ -64,10 +78,16 @@ export class KeyHistory {
     }
   }
 
-  /** Gives up the versions that no revision from this one on needs, and answers with their rows. */
-  takeReplaced(revision: number): readonly number[] {
+  /** Gives up at most `max` versions that are obsolete at the revision; returns their rows. */
+  takeReplaced({
+    revision,
+    max,
+  }: {
+    readonly revision: number;
+    readonly max: number;
+  }): readonly number[] {
     const rows = this.#rows();
-    const replaced = rows.splice(0, this.#replacedUntil(revision));
+    const replaced = rows.splice(0, Math.min(max, this.#replacedUntil(revision)));
     const [oldest] = rows;
     if (oldest === undefined) this.#newest = noRow;
     else this.#all.setPrevious(oldest, noRow);

@@ -2,7 +2,7 @@
  * Keys in memory are texts of one character a byte, whose order is that of the bytes: they compare
  * faster and weigh less than arrays.
  */
-import { latin1FromBytes } from "@pyralog/chain/base";
+import { bytesFromLatin1, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 
 /** From a key on, up to another, which is not in it. */
@@ -30,6 +30,17 @@ export function nameFromSpan({ bytes, start, end }: etcd.Span): string {
   if (codes === undefined) return latin1FromBytes(bytes.subarray(start, end));
   for (let at = start; at < end; at++) codes[at - start] = bytes[at] ?? 0;
   return String.fromCharCode.apply(undefined, codes);
+}
+
+const scratch = new Uint8Array(256);
+const scratchView = new DataView(scratch.buffer);
+
+/** The bytes of a key, valid until the next call. */
+export function spanFromName(name: string): etcd.Span {
+  const end = name.length;
+  if (end > scratch.length) return { bytes: bytesFromLatin1(name), view: undefined, start: 0, end };
+  for (let at = 0; at < end; at++) scratch[at] = name.charCodeAt(at);
+  return { bytes: scratch, view: scratchView, start: 0, end };
 }
 
 export function isInside({ from, to }: KeyRange, key: string): boolean {

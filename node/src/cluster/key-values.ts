@@ -1,10 +1,12 @@
 /** The writes of keys with all that hangs on them: values, leases, and what a write answers. */
-import { emptyBytes, latin1FromBytes } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
+import { emptyBytes, finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
-import { isSingle, keyRange, type KeyRange } from "./key-range.ts";
+import { isSingle } from "./key-range.ts";
 import type { KeyHistory } from "./key-history.ts";
 import type { Lessor } from "./lessor.ts";
+import { createRead } from "./read-range.ts";
+import type { DeleteReply } from "./replies.ts";
 import { spanOf } from "./version-records.ts";
 import type { Versions } from "./versions.ts";
 
@@ -53,27 +55,33 @@ export function put({ versions, leases }: Keyspace, request: etcd.PutRequest): e
   return { header: undefined, prevKv: prevKv ? before : undefined };
 }
 
-export function deleteRange(
+/** Without a pause, and without a response. */
+export function deleteRange(keyspace: Keyspace, request: etcd.DeleteRangeRequest): void {
+  finish(deleteInSteps(keyspace, request));
+}
+
+/** @yields between batches of keys */
+export function* deleteInSteps(
   keyspace: Keyspace,
-  request: etcd.DeleteRangeRequest,
-): etcd.DeleteRangeResponse {
+  { key, rangeEnd, prevKv }: etcd.DeleteRangeRequest,
+): Work<DeleteReply> {
   const { versions } = keyspace;
-  const found = existing(versions, keyRange(request.key, request.rangeEnd));
-  const before = request.prevKv ? found.map((history) => present(versions, history)) : [];
-  for (const history of found) deleteKey(keyspace, history);
-  const prevKvs = before.filter((record) => record !== undefined);
-  return { header: undefined, deleted: BigInt(found.length), prevKvs };
+  const read = createRead({ ...etcd.rangeRequestWire.empty(), key, rangeEnd }, versions.present);
+  let deleted = 0;
+  for (const batch of versions.batches(read.range)) {
+    for (const history of batch) {
+      if (history.count === 0) continue;
+      deleteKey(keyspace, history);
+      deleted++;
+    }
+    if (!isSingle(read.range)) yield;
+  }
+  return { kind: "deleteRange", deleted, previous: prevKv ? read : undefined };
 }
 
 export function deleteKey({ versions, leases }: Keyspace, history: KeyHistory): void {
   versions.delete(history);
   leases.attach(history.key, 0n);
-}
-
-function existing(versions: Versions, range: KeyRange): readonly KeyHistory[] {
-  if (!isSingle(range)) return [...versions.histories(range)].filter((history) => isThere(history));
-  const history = versions.history(range.from);
-  return isThere(history) ? [history] : [];
 }
 
 function isThere(history: KeyHistory | undefined): history is KeyHistory {

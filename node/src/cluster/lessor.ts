@@ -2,10 +2,11 @@
  * Leases, as far as they are agreed: which exist, how long each was granted, which keys hang on
  * it. When they expire is a matter of the leader's clock (`LeaseClock`).
  */
-import { bytesFromLatin1, ok, refused, type Result } from "@pyralog/chain/base";
+import { bytesFromLatin1, ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import { int64, message, safeUint64, type etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
 import type { MachineStore } from "./machine-store.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
 
 export interface Lease {
   readonly id: bigint;
@@ -71,6 +72,11 @@ export class Lessor {
 
   namesOf(id: bigint): readonly string[] {
     return [...(this.#keys.get(id) ?? [])].toSorted((one, other) => (one < other ? -1 : 1));
+  }
+
+  /** As `namesOf`, for a lease that may have very many. */
+  namesInSteps(id: bigint): Work<readonly string[]> {
+    return sortInSteps([...(this.#keys.get(id) ?? [])], (one, other) => (one < other ? -1 : 1));
   }
 
   /** Zero where the key has none. */

@@ -3,8 +3,16 @@
  * committed entries one after the other and answers each; it knows no clock, disk or wire. What is
  * newer than the last checkpoint lies in memory, and the log brings it back after a crash.
  */
-import { assert, latin1FromBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
+import {
+  assert,
+  finish,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { Across } from "./across/across.ts";
 import { Alarms } from "./alarms.ts";
@@ -12,24 +20,19 @@ import { Auth } from "./auth/auth.ts";
 import { BulkWrites } from "./bulk-writes.ts";
 import { ClusterError } from "./errors.ts";
 import { hashVersions, type KvHash } from "./hash-versions.ts";
-import {
-  checkPut,
-  deleteKey,
-  deleteRange as deleteKeys,
-  put as putKey,
-  type Keyspace,
-} from "./key-values.ts";
+import { checkPut, deleteKey, deleteInSteps, put as putKey, type Keyspace } from "./key-values.ts";
 import { Lessor } from "./lessor.ts";
 import { Notes } from "./machine-store.ts";
 import type { Answer, Outcome } from "./outcome.ts";
 import { ReservedIds } from "./reserved-ids.ts";
 import { OutsideWrites } from "./outside-writes.ts";
-import { readRange } from "./read-range.ts";
+import { checkRevision, createRead, recordsOf, responseOf } from "./read-range.ts";
+import { DeferredAnswer, SnapshotReads } from "./snapshot-reads.ts";
 import { kindOfEntry, noteFromKey, stateKey } from "./table-keys.ts";
 import { decodeState, encodeState } from "./table-state.ts";
-import { isReadOnly, transact } from "./transaction.ts";
+import { transact } from "./transaction.ts";
 import type { CommittedValues } from "./version-blocks.ts";
-import { Versions } from "./versions.ts";
+import { keysPerStep, Versions } from "./versions.ts";
 import { Watches, type Watcher } from "./watches.ts";
 
 /** Seconds. As etcd has it with its usual timeouts: one and a half elections, rounded up. */
@@ -39,10 +42,16 @@ export interface MachineOptions {
   readonly committed: CommittedValues;
 }
 
+interface Entry {
+  readonly index: number;
+  readonly request: etcd.InternalRaftRequest;
+}
+
 export interface Changes {
   /** The last entry that is in them. */
   readonly index: number;
-  readonly writes: readonly TableWrite[];
+  /** Made as they are iterated, which is done once; entries may be applied meanwhile. */
+  readonly writes: Iterable<TableWrite>;
   /** To be called once the engine has them, before the next changes are taken. */
   readonly saved: () => void;
 }
@@ -54,6 +63,7 @@ export class KeyValueMachine {
   readonly ids: ReservedIds;
   readonly auth: Auth;
   readonly across: Across;
+  readonly reads: SnapshotReads;
   readonly #bulk: BulkWrites;
   readonly #versions: Versions;
   readonly #notes = new Notes();
@@ -71,6 +81,7 @@ export class KeyValueMachine {
     this.outside = new OutsideWrites({ committed, store: this.#notes });
     this.ids = new ReservedIds(this.#notes);
     this.#keyspace = { versions: this.#versions, leases: this.leases };
+    this.reads = new SnapshotReads(this.#keyspace);
     this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
     this.auth = new Auth(this.#notes);
     this.across = new Across({
@@ -126,37 +137,46 @@ export class KeyValueMachine {
    */
   succeed(before: KeyValueMachine): void {
     before.#successor = this;
+    before.reads.close();
     this.#watches = before.#watches;
     this.#watches.follow(this.#versions);
   }
 
-  /** One committed entry. What it refuses, every member refuses alike. */
-  apply(entry: {
-    readonly index: number;
-    readonly request: etcd.InternalRaftRequest;
-  }): Result<Outcome, ClusterError> {
+  /** One committed entry, without a pause. What it refuses, every member refuses alike. */
+  apply(entry: Entry): Result<Outcome, ClusterError> {
+    return finish(this.applyInSteps(entry));
+  }
+
+  /** Between its steps readers see the revision before it, and nothing is applied or saved. */
+  applyInSteps(entry: Entry): Work<Result<Outcome, ClusterError>> {
     assert(entry.index > this.#appliedIndex, "entries come once and in order");
     this.#appliedIndex = entry.index;
     return this.applyBefore(entry.request);
   }
 
-  /** A request out of another log, which the next entry gives its place in the order. */
-  applyBefore(request: etcd.InternalRaftRequest): Result<Outcome, ClusterError> {
-    const answer = this.#answer(request);
-    const hasChanged = this.#versions.endRevision();
-    if (hasChanged) this.#watches.notify();
+  /**
+   * A request out of another log, which the next entry gives its place in the order.
+   * @yields as `applyInSteps`
+   */
+  *applyBefore(request: etcd.InternalRaftRequest): Work<Result<Outcome, ClusterError>> {
+    const answer = yield* this.#answer(request);
+    if (this.#versions.endRevision()) this.#watches.notify();
     if (answer.kind === "refused") return answer;
-    return ok({ ...answer.value, revision: this.revision });
+    return ok(Object.assign(answer.value, { revision: this.revision }));
   }
 
+  /** Without a pause, for reads that are known to be small; others go through `reads`. */
   range(request: etcd.RangeRequest): Result<etcd.RangeResponse, ClusterError> {
-    return readRange(this.#versions, request);
+    const versions = this.#versions;
+    const error = checkRevision(versions, request.revision);
+    if (error !== undefined) return refused(error);
+    return ok(responseOf(versions, createRead(request, versions.committed)));
   }
 
-  /** For transactions that write nothing, whichever branch is taken. */
-  readTxn(request: etcd.TxnRequest): Result<etcd.TxnResponse, ClusterError> {
-    assert(isReadOnly(request), "a transaction that writes goes through the log");
-    return transact(this.#keyspace, request);
+  /** The first key that the request finds at the present revision. Nothing is counted. */
+  first(request: etcd.RangeRequest): etcd.KeyValue | undefined {
+    const read = createRead({ ...request, revision: 0n, limit: 1n }, this.#versions.committed);
+    return recordsOf(this.#versions, read).kvs[0];
   }
 
   /**
@@ -197,6 +217,7 @@ export class KeyValueMachine {
   /** Everything since the last call, to be written as one batch. */
   takeChanges(): Changes {
     assert(!this.#isSaving, "changes are taken once those before are saved");
+    assert(!this.#versions.hasChanges, "changes are taken between entries");
     this.#isSaving = true;
     const versions = this.#versions.takeWrites();
     const outside = this.outside.takeWrites();
@@ -205,12 +226,12 @@ export class KeyValueMachine {
     const state = { appliedIndex: index, revision, compactRevision, cleanedRevision };
     return {
       index,
-      writes: [
-        { key: stateKey, value: encodeState(state) },
-        ...this.#notes.takeWrites(),
-        ...outside.writes,
-        ...versions.writes,
-      ],
+      writes: joined([
+        [{ key: stateKey, value: encodeState(state) }],
+        this.#notes.takeWrites(),
+        outside.writes,
+        versions.writes,
+      ]),
       saved: () => {
         this.#isSaving = false;
         versions.saved();
@@ -224,17 +245,21 @@ export class KeyValueMachine {
     return this.#versions.cleanedRevision === this.compactRevision;
   }
 
-  /** Removes what compactions left, of so many keys; false when nothing is left. */
-  clean(keysMax: number): boolean {
-    return this.#versions.clean(keysMax);
+  /** Removes what compactions left, of so many keys and versions; false when nothing is left. */
+  clean(max: number): boolean {
+    return this.#versions.clean(max);
   }
 
-  #answer(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> {
+  *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
     const error =
       this.alarms.refusalOf(request) ??
       this.auth.check(request, (id) => this.leases.keysOf(id)) ??
       this.across.checkFree(request);
     if (error !== undefined) return refused(error);
+    const { deleteRange, txn, leaseRevoke } = request;
+    if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
+    if (txn !== undefined) return yield* this.#transact(txn);
+    if (leaseRevoke !== undefined) return yield* this.#revoke(leaseRevoke.id, request);
     return (
       this.#answerKeys(request) ??
       this.#answerLeases(request) ??
@@ -254,7 +279,7 @@ export class KeyValueMachine {
   }
 
   #answerKeys(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
-    const { range, put, deleteRange, txn, compaction, bulkBatch } = request;
+    const { range, put, compaction, bulkBatch } = request;
     if (range !== undefined) {
       const answer = this.range(range);
       return answer.kind === "refused" ? answer : ok({ kind: "range", response: answer.value });
@@ -264,24 +289,13 @@ export class KeyValueMachine {
       if (error !== undefined) return refused(error);
       return ok({ kind: "put", response: putKey(this.#keyspace, put) });
     }
-    if (deleteRange !== undefined) {
-      return ok({ kind: "deleteRange", response: deleteKeys(this.#keyspace, deleteRange) });
-    }
-    if (txn !== undefined) {
-      const answer = transact(this.#keyspace, txn);
-      return answer.kind === "refused" ? answer : ok({ kind: "txn", response: answer.value });
-    }
     if (bulkBatch !== undefined) return this.#bulk.apply(bulkBatch);
     return compaction === undefined ? undefined : this.#compact(compaction);
   }
 
   #answerLeases(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
-    const { leaseGrant, leaseRevoke, leaseCheckpoint } = request;
+    const { leaseGrant, leaseCheckpoint } = request;
     if (leaseGrant !== undefined) return this.#grant(leaseGrant);
-    if (leaseRevoke !== undefined) {
-      const isStale = this.#isGrantedSince(leaseRevoke.id, request);
-      return isStale ? refused(new ClusterError("LEASE_NOT_FOUND")) : this.#revoke(leaseRevoke);
-    }
     if (leaseCheckpoint !== undefined) {
       for (const checkpoint of leaseCheckpoint.checkpoints) {
         if (this.#isGrantedSince(checkpoint.id, request)) continue;
@@ -317,6 +331,18 @@ export class KeyValueMachine {
     return ok({ kind: "outsideWrites", isNew: this.outside.apply(outsideWrites) });
   }
 
+  *#delete(request: etcd.DeleteRangeRequest): Work<Answer> {
+    const encode = this.reads.deferred(yield* deleteInSteps(this.#keyspace, request));
+    return new DeferredAnswer({ kind: "deleteRange", wire: etcd.deleteRangeResponseWire, encode });
+  }
+
+  *#transact(request: etcd.TxnRequest): Work<Result<Answer, ClusterError>> {
+    const reply = yield* transact(this.#keyspace, request);
+    if (reply.kind === "refused") return reply;
+    const encode = this.reads.deferred(reply.value);
+    return ok(new DeferredAnswer({ kind: "txn", wire: etcd.txnResponseWire, encode }));
+  }
+
   #compact({ revision }: etcd.CompactionRequest): Result<Answer, ClusterError> {
     if (revision <= BigInt(this.compactRevision)) {
       return refused(new ClusterError("REVISION_COMPACTED"));
@@ -340,9 +366,12 @@ export class KeyValueMachine {
   }
 
   /** All keys of the lease go in one revision; what is held goes after the outcome. */
-  #revoke({ id }: etcd.LeaseRevokeRequest): Result<Answer, ClusterError> {
-    if (this.leases.get(id) === undefined) return refused(new ClusterError("LEASE_NOT_FOUND"));
-    for (const key of this.leases.namesOf(id)) {
+  *#revoke(id: bigint, request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    if (this.leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
+      return refused(new ClusterError("LEASE_NOT_FOUND"));
+    }
+    for (const [index, key] of (yield* this.leases.namesInSteps(id)).entries()) {
+      if ((index + 1) % keysPerStep === 0) yield;
       const history = this.#versions.history(key);
       const isFree = !this.across.isHeld(key);
       if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
@@ -350,4 +379,8 @@ export class KeyValueMachine {
     this.leases.revoke(id);
     return ok({ kind: "leaseRevoke", response: { header: undefined } });
   }
+}
+
+function* joined<Item>(parts: readonly Iterable<Item>[]): Generator<Item, undefined> {
+  for (const part of parts) yield* part;
 }

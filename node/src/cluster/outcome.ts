@@ -1,5 +1,6 @@
 /** What an entry of the log came to. */
 import type { etcd } from "@pyralog/chain/codec";
+import type { DeferredAnswer } from "./snapshot-reads.ts";
 
 export type AuthResponse =
   | etcd.AuthEnableResponse
@@ -24,8 +25,8 @@ export type AuthResponse =
 export type Answer =
   | { readonly kind: "range"; readonly response: etcd.RangeResponse }
   | { readonly kind: "put"; readonly response: etcd.PutResponse }
-  | { readonly kind: "deleteRange"; readonly response: etcd.DeleteRangeResponse }
-  | { readonly kind: "txn"; readonly response: etcd.TxnResponse }
+  | DeferredAnswer<"deleteRange", etcd.DeleteRangeResponse>
+  | DeferredAnswer<"txn", etcd.TxnResponse>
   | { readonly kind: "compaction"; readonly response: etcd.CompactionResponse }
   | { readonly kind: "leaseGrant"; readonly response: etcd.LeaseGrantResponse }
   | { readonly kind: "leaseRevoke"; readonly response: etcd.LeaseRevokeResponse }

@@ -1,134 +1,199 @@
-/** Reads of one key or many, at any kept revision, as etcd's Range answers them. */
-import { compareBytes, emptyBytes, ok, refused, type Result } from "@pyralog/chain/base";
+/**
+ * Reads of one key or many, at any kept revision, as etcd's Range answers them. A read names the
+ * place in the history that it sees, so it may pause, or run later, while writes go on.
+ */
+import { compareBytes, emptyBytes, finish, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
-import type { Version } from "./key-history.ts";
 import { isSingle, keyRange, type KeyRange } from "./key-range.ts";
+import { sortInSteps } from "./sort-in-steps.ts";
+import { createRevisionOf, recordOf, versionOf, type Found } from "./version-fields.ts";
+import type { Place } from "./version-records.ts";
+import { noRow } from "./version-rows.ts";
 import type { Versions } from "./versions.ts";
 
+export interface RangeRead {
+  readonly request: etcd.RangeRequest;
+  readonly range: KeyRange;
+  /** It sees the versions before this place. */
+  readonly before: Place;
+}
+
+export interface CountedRead extends RangeRead {
+  /** Known at once for the present; otherwise the read sees a complete revision. */
+  readonly count: number | undefined;
+}
+
+export interface Selection {
+  /** Of the versions to answer with, in their order. */
+  readonly rows: readonly number[];
+  readonly more: boolean;
+}
+
+/** A sorted read with a limit drops the losers whenever it has gathered so many more. */
+const surplusMax = 256;
+
 /** Whether the revision can be read; zero and below mean the present one. */
-export function checkRevision(versions: Versions, revision: bigint): ClusterError | undefined {
+export function checkRevision(
+  versions: Pick<Versions, "revision" | "compactRevision">,
+  revision: bigint,
+): ClusterError | undefined {
   if (revision > BigInt(versions.revision)) return new ClusterError("REVISION_FUTURE");
   const isGone = revision > 0n && revision < BigInt(versions.compactRevision);
   return isGone ? new ClusterError("REVISION_COMPACTED") : undefined;
 }
 
-export function readRange(
-  versions: Versions,
-  request: etcd.RangeRequest,
-): Result<etcd.RangeResponse, ClusterError> {
-  const error = checkRevision(versions, request.revision);
-  return error === undefined ? ok(rangeResponse(versions, request)) : refused(error);
+/** `now` is what a request without a revision sees. Its revision has been checked. */
+export function createRead(request: etcd.RangeRequest, now: Place): RangeRead {
+  const { key, rangeEnd, revision } = request;
+  const before = revision > 0n ? { main: Number(revision) + 1, sub: 0 } : now;
+  return { request, range: keyRange(key, rangeEnd), before };
 }
 
-/** For a request whose revision has been checked. */
+/** To be called before anything more is written. */
+export function withCount(versions: Versions, { request, range, before }: RangeRead): CountedRead {
+  if (isSingle(range)) {
+    const row = versions.history(range.from)?.rowBefore(before) ?? noRow;
+    return { request, range, before, count: row === noRow ? 0 : 1 };
+  }
+  const { main, sub } = versions.present;
+  const isPresent = before.main === main && before.sub === sub;
+  return { request, range, before, count: isPresent ? versions.count(range) : undefined };
+}
+
+/** @yields while it counts the past */
+export function* countOf(versions: Versions, { count, range, before }: CountedRead): Work<bigint> {
+  return BigInt(count ?? (yield* versions.countAt(range, before.main - 1)));
+}
+
+/** The whole response without a pause, for small reads. The revision has been checked. */
 export function rangeResponse(versions: Versions, request: etcd.RangeRequest): etcd.RangeResponse {
-  const revision = revisionOf(versions, request);
-  const range = keyRange(request.key, request.rangeEnd);
-  const limit = request.limit > 0n ? Number(request.limit) : Number.MAX_SAFE_INTEGER;
-  // One more than asked for tells whether there is more. Before a filter or sort all are needed.
-  const readMax = request.countOnly ? 0 : isWholeNeeded(request) ? Infinity : limit + 1;
-  const { found, count } = findVersions(versions, { range, revision, readMax });
-  const records = found.map((version) => versions.read(version));
-  const chosen = sorted(filtered(records, request), request);
-  return {
-    header: undefined,
-    kvs: chosen.slice(0, limit).map((record) => (request.keysOnly ? withoutValue(record) : record)),
-    more: chosen.length > limit,
-    count: BigInt(count),
-  };
+  return responseOf(versions, createRead(request, versions.present));
 }
 
-/** Within a transaction the present includes what it has written so far. */
-function revisionOf(versions: Versions, { revision }: etcd.RangeRequest): number {
-  const isPast = revision > 0n && (versions.hasChanges || revision < BigInt(versions.revision));
-  return isPast ? Number(revision) : Number.MAX_SAFE_INTEGER;
+export function responseOf(versions: Versions, read: RangeRead): etcd.RangeResponse {
+  const count = finish(countOf(versions, withCount(versions, read)));
+  return { header: undefined, ...recordsOf(versions, read), count };
+}
+
+/** As `responseOf`, without the count. */
+export function recordsOf(
+  versions: Versions,
+  read: RangeRead,
+): Pick<etcd.RangeResponse, "kvs" | "more"> {
+  const { rows, more } = finish(select(versions, read));
+  const kvs = rows.map((row) => recordOf(versions, { row }));
+  return { kvs: read.request.keysOnly ? kvs.map(withoutValue) : kvs, more };
+}
+
+export function withoutValue(record: etcd.KeyValue): etcd.KeyValue {
+  return { ...record, value: emptyBytes };
+}
+
+/** @yields between batches of keys, and while it sorts */
+export function* select(versions: Versions, read: RangeRead): Work<Selection> {
+  const { request } = read;
+  if (request.countOnly) return { rows: [], more: false };
+  const limit = request.limit > 0n ? Number(request.limit) : Number.POSITIVE_INFINITY;
+  // One more than asked for tells whether there is more.
+  const isByKey = request.sortTarget === etcd.sortTarget.key;
+  const rows = yield* (isByKey ? inKeyOrder : inRankOrder)(versions, { read, max: limit + 1 });
+  return { rows: rows.length > limit ? rows.slice(0, limit) : rows, more: rows.length > limit };
 }
 
 interface Search {
-  readonly range: KeyRange;
-  readonly revision: number;
-  readonly readMax: number;
+  readonly read: RangeRead;
+  readonly max: number;
 }
 
-/** The first versions in the range, and how many there are in all. */
-function findVersions(
+function* inKeyOrder(versions: Versions, { read, max }: Search): Work<readonly number[]> {
+  const rows: number[] = [];
+  const isReversed = read.request.sortOrder === etcd.sortOrder.descend;
+  let isFirst = true;
+  for (const batch of matches(versions, { read, isReversed })) {
+    if (!isFirst) yield;
+    isFirst = false;
+    for (const { row } of batch) if (rows.push(row) === max) return rows;
+  }
+  return rows;
+}
+
+interface Ranked {
+  readonly row: number;
+  readonly number: number;
+  readonly value: Uint8Array;
+}
+
+/** Equal ranks stay in key order. Without an order, the target is sorted upwards. */
+function* inRankOrder(versions: Versions, { read, max }: Search): Work<readonly number[]> {
+  const { request } = read;
+  const sign = request.sortOrder === etcd.sortOrder.descend ? -1 : 1;
+  const compare = (one: Ranked, other: Ranked): number =>
+    sign * (one.number - other.number || compareBytes(one.value, other.value));
+  // As in etcd, a request with neither order nor filter is cut to its limit before it is sorted.
+  const isCutFirst = request.sortOrder === etcd.sortOrder.none && !isFiltered(request);
+  let ranked: Ranked[] = [];
+  for (const batch of matches(versions, { read, isReversed: false })) {
+    for (const found of batch) ranked.push(rankOf(versions, { found, request }));
+    if (isCutFirst && ranked.length >= max) break;
+    if (ranked.length >= 2 * max + surplusMax) {
+      ranked = (yield* sortInSteps(ranked, compare)).slice(0, max);
+    }
+    yield;
+  }
+  const sorted = yield* sortInSteps(isCutFirst ? ranked.slice(0, max) : ranked, compare);
+  return sorted.slice(0, max).map(({ row }) => row);
+}
+
+function rankOf(
   versions: Versions,
-  { range, revision, readMax }: Search,
-): { readonly found: readonly Version[]; readonly count: number } {
-  if (isSingle(range)) {
-    const version = versions.history(range.from)?.at(revision);
-    const isFound = version !== undefined;
-    return { found: isFound && readMax > 0 ? [version] : [], count: isFound ? 1 : 0 };
-  }
-  const isPresent = revision > versions.revision;
-  const found: Version[] = [];
-  let count = 0;
-  for (const history of versions.histories(range)) {
-    // Of the present it is known how many there are; the past has to be walked through.
-    if (isPresent && found.length >= readMax) return { found, count: versions.count(range) };
-    const version = history.at(revision);
-    if (version === undefined) continue;
-    if (count < readMax) found.push(version);
-    count++;
-  }
-  return { found, count };
+  { found, request }: { readonly found: Found; readonly request: etcd.RangeRequest },
+): Ranked {
+  const { row } = found;
+  const { sortTarget } = request;
+  const { version, create, mod } = etcd.sortTarget;
+  const value = emptyBytes;
+  if (sortTarget === version) return { row, number: versionOf(versions, found), value };
+  if (sortTarget === create) return { row, number: createRevisionOf(versions, found), value };
+  if (sortTarget === mod) return { row, number: versions.revisionOf(row), value };
+  return { row, number: 0, value: recordOf(versions, found).value };
 }
 
-function isWholeNeeded(request: etcd.RangeRequest): boolean {
-  return (
-    request.sortOrder !== etcd.sortOrder.none ||
-    request.minModRevision !== 0n ||
-    request.maxModRevision !== 0n ||
-    request.minCreateRevision !== 0n ||
-    request.maxCreateRevision !== 0n
-  );
+/** @yields the versions that the read sees and its filters pass, a batch of keys at a time */
+function* matches(
+  versions: Versions,
+  { read, isReversed }: { readonly read: RangeRead; readonly isReversed: boolean },
+): Generator<readonly Found[], undefined> {
+  const { request, range, before } = read;
+  const hasFilter = isFiltered(request);
+  for (const batch of versions.batches(range, isReversed)) {
+    const all = batch.map((history) => ({ history, row: history.rowBefore(before) }));
+    yield all.filter(
+      (found) => found.row !== noRow && (!hasFilter || passes(versions, { found, request })),
+    );
+  }
 }
 
-function filtered(
-  records: readonly etcd.KeyValue[],
-  request: etcd.RangeRequest,
-): readonly etcd.KeyValue[] {
+function isFiltered(request: etcd.RangeRequest): boolean {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
-  return records.filter(
-    ({ modRevision, createRevision }) =>
-      isWithin(modRevision, [minModRevision, maxModRevision]) &&
-      isWithin(createRevision, [minCreateRevision, maxCreateRevision]),
-  );
+  return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) !== 0n;
+}
+
+function passes(
+  versions: Versions,
+  { found, request }: { readonly found: Found; readonly request: etcd.RangeRequest },
+): boolean {
+  const {
+    minModRevision,
+    maxModRevision,
+    minCreateRevision: min,
+    maxCreateRevision: max,
+  } = request;
+  if (!isWithin(versions.revisionOf(found.row), [minModRevision, maxModRevision])) return false;
+  return (min === 0n && max === 0n) || isWithin(createRevisionOf(versions, found), [min, max]);
 }
 
 /** A bound of zero is none. */
-function isWithin(revision: bigint, [min, max]: readonly [bigint, bigint]): boolean {
+function isWithin(revision: number, [min, max]: readonly [bigint, bigint]): boolean {
   return (min === 0n || revision >= min) && (max === 0n || revision <= max);
-}
-
-type Order = (one: etcd.KeyValue, other: etcd.KeyValue) => number;
-
-const byNumber =
-  (field: "version" | "createRevision" | "modRevision"): Order =>
-  (one, other) =>
-    one[field] < other[field] ? -1 : one[field] > other[field] ? 1 : 0;
-
-const orders: readonly Order[] = [
-  (one, other) => compareBytes(one.key, other.key),
-  byNumber("version"),
-  byNumber("createRevision"),
-  byNumber("modRevision"),
-  (one, other) => compareBytes(one.value, other.value),
-];
-
-/** They come in the order of their keys. Another target without an order is sorted upwards. */
-function sorted(
-  records: readonly etcd.KeyValue[],
-  { sortOrder, sortTarget }: etcd.RangeRequest,
-): readonly etcd.KeyValue[] {
-  const isByKey = sortTarget === etcd.sortTarget.key;
-  const order = orders[sortTarget];
-  if (order === undefined || (isByKey && sortOrder !== etcd.sortOrder.descend)) return records;
-  if (sortOrder !== etcd.sortOrder.descend) return records.toSorted(order);
-  return records.toSorted((one, other) => order(other, one));
-}
-
-function withoutValue(record: etcd.KeyValue): etcd.KeyValue {
-  return { ...record, value: emptyBytes };
 }

@@ -2,9 +2,11 @@
  * Entries in the order of their keys, in runs of some hundreds: finding, inserting and removing
  * touch one run. It is what etcd keeps in a B-tree, and besides it counts without a walk.
  */
-import { defined } from "@pyralog/chain/base";
+import { defined, type Work } from "@pyralog/chain/base";
 
 const runLengthMax = 512;
+/** Past counts that a run remembers: so many revisions can be paged through at once. */
+const pastCountsMax = 64;
 
 interface Entry {
   readonly key: string;
@@ -21,6 +23,14 @@ interface Stretch {
 interface Run<E> {
   readonly entries: E[];
   counted: number;
+  /** By revision. The past does not change, so only a split makes them void. */
+  pastCounts?: Map<number, number> | undefined;
+}
+
+/** A revision, and whether an entry existed at it. */
+interface Past<E> {
+  readonly revision: number;
+  readonly isCounted: (entry: E) => boolean;
 }
 
 interface Place<E> {
@@ -32,6 +42,9 @@ interface Place<E> {
 export class SortedEntries<E extends Entry> {
   /** Only a lone run is ever empty. */
   readonly #runs: Run<E>[] = [{ entries: [], counted: 0 }];
+
+  /** A range deletion recounts neighbours, which need no search. */
+  #recounted: Run<E> | undefined;
 
   find(key: string): E | undefined {
     const { run, at } = this.#lowerBound(key);
@@ -56,8 +69,9 @@ export class SortedEntries<E extends Entry> {
     // Keys that come in order fill each run to its end; any others split it in halves.
     const isLast = runAt === this.#runs.length - 1 && at === run.entries.length - 1;
     const entries = run.entries.splice(isLast ? runLengthMax : runLengthMax / 2);
-    const counted = countOf(entries);
+    const counted = countOf(entries, isCountedNow);
     run.counted -= counted;
+    run.pastCounts = undefined;
     this.#runs.splice(runAt + 1, 0, { entries, counted });
   }
 
@@ -71,18 +85,61 @@ export class SortedEntries<E extends Entry> {
 
   /** After `isCounted` of an entry has changed. */
   recount({ key, isCounted }: E): void {
-    this.#lowerBound(key).run.counted += isCounted === true ? 1 : -1;
+    this.#runOf(key).counted += isCounted === true ? 1 : -1;
   }
 
   /** How many entries are counted, in a time that hardly grows with their number. */
   count({ from, to }: Required<Stretch>): number {
     if (to <= from) return 0;
     const [start, end] = [this.#lowerBound(from), this.#lowerBound(to)];
-    if (start.run === end.run) return countOf(start.run.entries.slice(start.at, end.at));
+    if (start.run === end.run)
+      return countOf(start.run.entries.slice(start.at, end.at), isCountedNow);
     const [first, last] = [start.run.entries.slice(start.at), end.run.entries.slice(0, end.at)];
-    let count = countOf(first) + countOf(last);
+    let count = countOf(first, isCountedNow) + countOf(last, isCountedNow);
     for (let at = start.runAt + 1; at < end.runAt; at++) count += this.#runs[at]?.counted ?? 0;
     return count;
+  }
+
+  /**
+   * Counts at a past revision. Each run is walked once for all pages that are read at it.
+   * @yields after a run was walked; entries may come and go meanwhile
+   */
+  *countPast({ from, to }: Required<Stretch>, past: Past<E>): Work<number> {
+    let count = 0;
+    for (let next = from; next < to;) {
+      const [start, end] = [this.#lowerBound(next), this.#lowerBound(to)];
+      const { at } = start;
+      let { runAt } = start;
+      for (; at === 0 && runAt < end.runAt; runAt++) {
+        const known = this.#runs[runAt]?.pastCounts?.get(past.revision);
+        if (known === undefined) break;
+        count += known;
+      }
+      const run = defined(this.#runs[runAt], "the end lies in a run");
+      if (runAt === end.runAt)
+        return count + countOf(run.entries.slice(at, end.at), past.isCounted);
+      const walked = countOf(run.entries.slice(at), past.isCounted);
+      if (at === 0) remember(run, { revision: past.revision, count: walked });
+      count += walked;
+      next = `${defined(run.entries.at(-1), "only a lone run is empty").key}\0`;
+      yield;
+    }
+    return count;
+  }
+
+  /** The first entries of the stretch, at most `max`; none only if it is empty. */
+  first({ from, to }: Required<Stretch>, max: number): readonly E[] {
+    const { run, at } = this.#lowerBound(from);
+    const entries = run.entries.slice(at, at + max);
+    return (entries.at(-1)?.key ?? "") < to ? entries : entries.filter(({ key }) => key < to);
+  }
+
+  /** As `first`, from the other end and downwards. */
+  last({ from, to }: Required<Stretch>, max: number): readonly E[] {
+    const { run, runAt, at } = this.#lowerBound(to);
+    const before = at > 0 ? run.entries.slice(Math.max(0, at - max), at) : undefined;
+    const entries = before ?? this.#runs[runAt - 1]?.entries.slice(-max) ?? [];
+    return entries.filter(({ key }) => key >= from).toReversed();
   }
 
   /**
@@ -102,6 +159,13 @@ export class SortedEntries<E extends Entry> {
       run = next;
       at = 0;
     }
+  }
+
+  #runOf(key: string): Run<E> {
+    const known = this.#recounted;
+    const [first, last] = [known?.entries[0]?.key ?? "", known?.entries.at(-1)?.key];
+    if (known !== undefined && last !== undefined && first <= key && key <= last) return known;
+    return (this.#recounted = this.#lowerBound(key).run);
   }
 
   /** The place of the first key that is not below the given one, or the end of the last run. */
@@ -124,6 +188,22 @@ export class SortedEntries<E extends Entry> {
   }
 }
 
-function countOf(entries: readonly Entry[]): number {
-  return entries.filter(({ isCounted }) => isCounted === true).length;
+function isCountedNow({ isCounted }: Entry): boolean {
+  return isCounted === true;
+}
+
+function countOf<E>(entries: readonly E[], isCounted: (entry: E) => boolean): number {
+  let count = 0;
+  for (const entry of entries) if (isCounted(entry)) count++;
+  return count;
+}
+
+function remember<E>(
+  run: Run<E>,
+  { revision, count }: { readonly revision: number; readonly count: number },
+): void {
+  run.pastCounts ??= new Map();
+  const [oldest] = run.pastCounts.keys();
+  if (oldest !== undefined && run.pastCounts.size === pastCountsMax) run.pastCounts.delete(oldest);
+  run.pastCounts.set(revision, count);
 }

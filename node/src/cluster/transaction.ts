@@ -3,12 +3,25 @@
  * the first write, and whatever could refuse an operation is checked before any is carried out: a
  * transaction happens as a whole or not at all.
  */
-import { ok, refused, type Result } from "@pyralog/chain/base";
-import { etcd } from "@pyralog/chain/codec";
-import { holds } from "./compare.ts";
+import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { holdsBefore } from "./compare.ts";
 import type { ClusterError } from "./errors.ts";
-import { checkPutInside, deleteRange, put, type Keyspace } from "./key-values.ts";
-import { checkRevision, rangeResponse } from "./read-range.ts";
+import { checkPutInside, deleteInSteps, put, type Keyspace } from "./key-values.ts";
+import { checkRevision, createRead, withCount } from "./read-range.ts";
+import type { Reply, TxnReply } from "./replies.ts";
+import type { Place } from "./version-records.ts";
+import { keysPerStep } from "./versions.ts";
+
+interface Transaction {
+  readonly keyspace: Keyspace;
+  /** What its conditions see. */
+  readonly start: Place;
+  /** What its next read sees. One that only reads stays at its start, whatever others write. */
+  readonly now: () => Place;
+  /** Conditions and operations so far. */
+  count: number;
+}
 
 /** A transaction whose branch is chosen. */
 interface Plan {
@@ -22,13 +35,20 @@ interface Step {
   readonly plan?: Plan;
 }
 
-export function transact(
+/**
+ * Nothing else may write until one that writes has ended.
+ * @yields between batches of keys or operations
+ */
+export function* transact(
   keyspace: Keyspace,
   request: etcd.TxnRequest,
-): Result<etcd.TxnResponse, ClusterError> {
-  const plan = planOf(keyspace, request);
-  const error = checkPlan(keyspace, plan);
-  return error === undefined ? ok(carryOut(keyspace, plan)) : refused(error);
+): Work<Result<TxnReply, ClusterError>> {
+  const start = keyspace.versions.committed;
+  const now = isReadOnly(request) ? (): Place => start : (): Place => keyspace.versions.present;
+  const transaction = { keyspace, start, now, count: 0 };
+  const plan = yield* planOf(transaction, request);
+  const error = checkPlan(transaction, plan);
+  return error === undefined ? ok(yield* carryOut(transaction, plan)) : refused(error);
 }
 
 /** Whether no branch of it writes. */
@@ -41,61 +61,62 @@ export function isReadOnly(request: etcd.TxnRequest): boolean {
   );
 }
 
-function planOf(keyspace: Keyspace, request: etcd.TxnRequest): Plan {
-  const succeeded = request.compare.every((compare) => holds(keyspace, compare));
-  const steps = (succeeded ? request.success : request.failure).map((operation): Step => {
+function* planOf(transaction: Transaction, request: etcd.TxnRequest): Work<Plan> {
+  let succeeded = true;
+  for (const compare of request.compare) {
+    succeeded = yield* holdsBefore(transaction.keyspace, { compare, before: transaction.start });
+    if (!succeeded) break;
+    if (++transaction.count % keysPerStep === 0) yield;
+  }
+  const steps: Step[] = [];
+  for (const operation of succeeded ? request.success : request.failure) {
     const { requestTxn } = operation;
-    if (requestTxn === undefined) return { operation };
-    return { operation, plan: planOf(keyspace, requestTxn) };
-  });
+    if (requestTxn === undefined) steps.push({ operation });
+    else steps.push({ operation, plan: yield* planOf(transaction, requestTxn) });
+  }
   return { succeeded, steps };
 }
 
-function checkPlan(keyspace: Keyspace, { steps }: Plan): ClusterError | undefined {
+function checkPlan(transaction: Transaction, { steps }: Plan): ClusterError | undefined {
   for (const step of steps) {
-    const error = checkStep(keyspace, step);
+    const error = checkStep(transaction, step);
     if (error !== undefined) return error;
   }
   return undefined;
 }
 
 function checkStep(
-  keyspace: Keyspace,
+  transaction: Transaction,
   { operation: { requestPut, requestRange }, plan }: Step,
 ): ClusterError | undefined {
+  const { keyspace, start } = transaction;
   if (requestPut !== undefined) return checkPutInside(keyspace, requestPut);
-  if (requestRange !== undefined) return checkRevision(keyspace.versions, requestRange.revision);
-  return plan === undefined ? undefined : checkPlan(keyspace, plan);
-}
-
-function carryOut(keyspace: Keyspace, { succeeded, steps }: Plan): etcd.TxnResponse {
-  const responses = steps.map((step) => responseTo(keyspace, step));
-  return { header: undefined, succeeded, responses };
-}
-
-function responseTo(keyspace: Keyspace, { operation, plan }: Step): etcd.ResponseOp {
-  const { requestRange, requestPut, requestDeleteRange } = operation;
-  const response = etcd.responseOpWire.empty();
   if (requestRange !== undefined) {
-    const responseRange = rangeResponse(keyspace.versions, requestRange);
-    return { ...response, responseRange: { ...responseRange, header: headerOf(keyspace) } };
+    const { compactRevision } = keyspace.versions;
+    return checkRevision({ revision: start.main - 1, compactRevision }, requestRange.revision);
   }
-  if (requestPut !== undefined) {
-    const responsePut = put(keyspace, requestPut);
-    return { ...response, responsePut: { ...responsePut, header: headerOf(keyspace) } };
-  }
-  if (requestDeleteRange !== undefined) {
-    const responseDeleteRange = deleteRange(keyspace, requestDeleteRange);
-    const header = headerOf(keyspace);
-    return { ...response, responseDeleteRange: { ...responseDeleteRange, header } };
-  }
-  if (plan === undefined) return response;
-  const header = etcd.responseHeaderWire.empty();
-  return { ...response, responseTxn: { ...carryOut(keyspace, plan), header } };
+  return plan === undefined ? undefined : checkPlan(transaction, plan);
 }
 
-/** Inside a transaction a header tells the revision alone: the one being written, if any is. */
-function headerOf({ versions }: Keyspace): etcd.ResponseHeader {
-  const revision = BigInt(versions.revision + (versions.hasChanges ? 1 : 0));
-  return { ...etcd.responseHeaderWire.empty(), revision };
+function* carryOut(transaction: Transaction, { succeeded, steps }: Plan): Work<TxnReply> {
+  const replies: TxnReply["replies"][number][] = [];
+  for (const step of steps) {
+    const reply = yield* replyTo(transaction, step);
+    // Inside a transaction a header tells the revision alone: the one being written, if any is.
+    const { main, sub } = transaction.now();
+    replies.push({ reply, revision: reply.kind === "txn" ? 0 : sub > 0 ? main : main - 1 });
+    if (++transaction.count % keysPerStep === 0) yield;
+  }
+  return { kind: "txn", succeeded, replies };
+}
+
+function* replyTo(transaction: Transaction, { operation, plan }: Step): Work<Reply> {
+  const { keyspace, now } = transaction;
+  const { requestRange, requestPut, requestDeleteRange } = operation;
+  if (requestRange !== undefined) {
+    return { kind: "range", read: withCount(keyspace.versions, createRead(requestRange, now())) };
+  }
+  if (requestPut !== undefined) return { kind: "put", prevKv: put(keyspace, requestPut).prevKv };
+  if (requestDeleteRange !== undefined) return yield* deleteInSteps(keyspace, requestDeleteRange);
+  return plan === undefined ? { kind: "nothing" } : yield* carryOut(transaction, plan);
 }

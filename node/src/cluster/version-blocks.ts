@@ -40,10 +40,14 @@ const blockBytes = 4096;
 const revisionBlockBytes = 16 * 1024;
 const slabBytes = 256 * 1024;
 /**
- * What a block counts for that lost versions. All of them are read and written in one turn, so they
- * must not be too many; but the longer they wait, the fewer are written twice.
+ * What a block counts for that lost versions. All of them are written in one batch, so they must
+ * not be too many; but the longer they wait, the fewer are written twice.
  */
 const shrunkBytes = 1024;
+/** Blocks lie in the order of writes, so a range of keys meets each of them again and again. */
+const cacheBytesMax = 64 * 1024 * 1024;
+/** What a cached block takes besides its bytes. */
+const cacheEntryBytes = 256;
 
 export class VersionBlocks {
   readonly #committed: CommittedValues;
@@ -54,8 +58,9 @@ export class VersionBlocks {
   /** The one that takes the next version, and where in the slab it begins. */
   #open: VersionBlock | undefined;
   #openAt = 0;
-  /** The last one that came from the engine: ranges and watches read neighbours in turn. */
-  #fetched: { readonly block: VersionBlock; readonly bytes: Uint8Array } | undefined;
+  /** Blocks that were read from the engine, the oldest first. */
+  readonly #cache = new Map<VersionBlock, Uint8Array>();
+  #cacheBytes = 0;
 
   constructor(committed: CommittedValues) {
     this.#committed = committed;
@@ -98,15 +103,14 @@ export class VersionBlocks {
     return lost === undefined ? shrunkBytes : 0;
   }
 
-  /** The changed blocks, and what to call when they are in the engine. */
-  takeWrites(): { readonly writes: readonly TableWrite[]; readonly saved: () => void } {
+  /** The changed blocks, each made as it is iterated, and what to call when they are saved. */
+  takeWrites(): { readonly writes: Iterable<TableWrite>; readonly saved: () => void } {
     this.#close();
     const changed = this.#changed;
     this.#changed = new Map();
-    const writes = Array.from(changed, ([block, lost]) => this.#write(block, lost));
+    const writes = this.#writes(changed);
     const saved = (): void => {
       for (const block of changed.keys()) block.bytes = undefined;
-      this.#fetched = undefined;
     };
     return { writes, saved };
   }
@@ -134,25 +138,47 @@ export class VersionBlocks {
     this.#open = undefined;
   }
 
+  *#writes(changed: ReadonlyMap<VersionBlock, readonly Place[]>): Generator<TableWrite, undefined> {
+    for (const [block, lost] of changed) yield this.#write(block, lost);
+  }
+
   #write(block: VersionBlock, lost: readonly Place[]): TableWrite {
     const key = versionKey(block);
     block.count -= lost.length;
     if (block.count === 0) {
       this.#all.remove(block);
+      this.#evict(block);
       return { key };
     }
     if (lost.length > 0) block.bytes = without(this.#bytesOf(block), lost);
+    this.#evict(block);
     return { key, value: this.#bytesOf(block) };
   }
 
   #bytesOf(block: VersionBlock): Uint8Array {
     if (block === this.#open) return this.#slab.bytes.subarray(this.#openAt, this.#slab.used);
-    if (block.bytes !== undefined) return block.bytes;
-    if (this.#fetched?.block !== block) {
-      const bytes = this.#committed.getSync(versionKey(block));
-      this.#fetched = { block, bytes: defined(bytes, "the engine has what the index names") };
+    return block.bytes ?? this.#cache.get(block) ?? this.#fetch(block);
+  }
+
+  #fetch(block: VersionBlock): Uint8Array {
+    const saved = this.#committed.getSync(versionKey(block));
+    const bytes = defined(saved, "the engine has what the index names");
+    this.#cache.set(block, bytes);
+    this.#cacheBytes += bytes.length + cacheEntryBytes;
+    if (this.#cacheBytes <= cacheBytesMax) return bytes;
+    // An eighth at once: a Map is slow to find its first entry after many deletions.
+    for (const oldest of this.#cache.keys()) {
+      this.#evict(oldest);
+      if (8 * this.#cacheBytes <= 7 * cacheBytesMax) break;
     }
-    return this.#fetched.bytes;
+    return bytes;
+  }
+
+  #evict(block: VersionBlock): void {
+    const bytes = this.#cache.get(block);
+    if (bytes === undefined) return;
+    this.#cache.delete(block);
+    this.#cacheBytes -= bytes.length + cacheEntryBytes;
   }
 }
 

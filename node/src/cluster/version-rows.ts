@@ -57,12 +57,22 @@ export class VersionRows<History extends { readonly number: number }> {
       bytes: page.getInt32(at + offsets.bytes, true),
       history: this.histories.get(page.getInt32(at + offsets.history, true)),
       block: page.getInt32(at + offsets.block, true),
-      isDeletion: page.getUint8(at + offsets.deletion) === 1,
+      isDeletion: this.isDeletion(row),
     };
   }
 
   revisionOf(row: number): number {
     return this.#pageOf(row).getFloat64(startOf(row) + offsets.main, true);
+  }
+
+  isDeletion(row: number): boolean {
+    return this.#pageOf(row).getUint8(startOf(row) + offsets.deletion) === 1;
+  }
+
+  isBefore(row: number, { main, sub }: Place): boolean {
+    const revision = this.revisionOf(row);
+    if (revision !== main) return revision < main;
+    return this.#pageOf(row).getInt32(startOf(row) + offsets.sub, true) < sub;
   }
 
   previousOf(row: number): number {

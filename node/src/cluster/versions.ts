@@ -2,21 +2,25 @@
  * All kept versions of all keys. The index of keys and revisions lies in memory, what was written
  * lies in the engine by revision. Writes belong to the next revision until `endRevision`.
  */
-import { bytesFromLatin1, emptyBytes, latin1FromBytes, passing } from "@pyralog/chain/base";
+import { emptyBytes, latin1FromBytes, passing, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { KeyHistory, type Version } from "./key-history.ts";
-import { endless, type KeyRange } from "./key-range.ts";
+import { endless, isSingle, spanFromName, type KeyRange } from "./key-range.ts";
 import { SortedEntries } from "./sorted-entries.ts";
 import { versionKeyBytes } from "./table-keys.ts";
 import { VersionBlocks, type CommittedValues } from "./version-blocks.ts";
-import { headerBytes, recordsIn, spanOf, type Put } from "./version-records.ts";
-import { VersionRows, type VersionRow } from "./version-rows.ts";
+import { headerBytes, recordsIn, spanOf, type Place, type Put } from "./version-records.ts";
+import { noRow, VersionRows, type VersionRow } from "./version-rows.ts";
 
 /** Of the versions that were read last, so many are kept, unless they are larger. */
 const readCount = 1024;
 const readBytesMax = 4096;
 
+/** Keys that long work handles between two chances to pause. */
+export const keysPerStep = 32;
+
+const noValue = spanOf(emptyBytes);
 const oneMore = (count: number): number => count + 1;
 
 export class Versions {
@@ -38,6 +42,10 @@ export class Versions {
   #cleaned = -1;
   /** The next key that the cleaning looks at. */
   #cleaningFrom = "";
+  /** The compaction for which versions were last removed. */
+  #cleaningFor = -1;
+  /** Reads in progress, each with the compacted revision at its beginning. */
+  readonly #pins = new Set<{ readonly compactRevision: number }>();
   #bytes = 0;
   #removedBytes = 0;
   #unsavedBytes = 0;
@@ -79,12 +87,55 @@ export class Versions {
     return this.#changes > 0;
   }
 
+  /** A read before this place sees all complete revisions. */
+  get committed(): Place {
+    return { main: this.#revision + 1, sub: 0 };
+  }
+
+  /** A read before this place also sees what the revision in progress has written so far. */
+  get present(): Place {
+    return { main: this.#revision + 1, sub: this.#changes };
+  }
+
+  /**
+   * Keeps all that could be read at that compacted revision until the returned function is called.
+   * Returns undefined if some of it is gone already.
+   */
+  pin(compactRevision: number): (() => void) | undefined {
+    if (compactRevision < this.#cleaningFor) return undefined;
+    const pin = { compactRevision };
+    this.#pins.add(pin);
+    return () => void this.#pins.delete(pin);
+  }
+
   history(key: string): KeyHistory | undefined {
     return this.#histories.get(key);
   }
 
-  histories(range: KeyRange): Iterable<KeyHistory> {
-    return this.#index.within(range);
+  /**
+   * Keys may come and go between two batches.
+   * @yields the histories of the range, at most `keysPerStep` at a time
+   */
+  *batches(range: KeyRange, isReversed = false): Generator<readonly KeyHistory[], undefined> {
+    if (isSingle(range)) {
+      const history = this.#histories.get(range.from);
+      if (history !== undefined) yield [history];
+      return;
+    }
+    for (let left = range; ;) {
+      const batch = this.#index[isReversed ? "last" : "first"](left, keysPerStep);
+      const key = batch.at(-1)?.key;
+      if (key === undefined) return;
+      yield batch;
+      left = isReversed ? { from: range.from, to: key } : { from: `${key}\0`, to: range.to };
+    }
+  }
+
+  /** How many keys of the range existed at a complete revision. */
+  countAt(range: KeyRange, revision: number): Work<number> {
+    const place = { main: revision + 1, sub: 0 };
+    const isCounted = (history: KeyHistory): boolean => history.rowBefore(place) !== noRow;
+    return this.#index.countPast(range, { revision, isCounted });
   }
 
   /** How many keys of the range exist now. */
@@ -95,6 +146,19 @@ export class Versions {
   /** As they are stored, with versions that a compaction has not removed from them yet. */
   blocksUntil(revision: number): Iterable<Uint8Array> {
     return this.#blocks.until(revision);
+  }
+
+  version(row: number): Version {
+    return this.#rows.get(row);
+  }
+
+  revisionOf(row: number): number {
+    return this.#rows.revisionOf(row);
+  }
+
+  /** The version's KeyValue as it is stored: a view of its whole block. */
+  encoded(row: number): Uint8Array {
+    return this.#blocks.read(this.#rows.get(row));
   }
 
   /** What the version wrote. */
@@ -118,10 +182,10 @@ export class Versions {
 
   /** The key must exist. */
   delete(history: KeyHistory): void {
-    this.#setCount(history.key, () => 0);
+    history.count = 0;
     history.created = 0;
-    const key = spanOf(bytesFromLatin1(history.key));
-    this.#write(history, { key, value: spanOf(emptyBytes), lease: 0n });
+    this.#index.recount(history);
+    this.#write(history, { key: spanFromName(history.key), value: noValue, lease: 0n });
   }
 
   /** False, and no new revision, where it changed nothing. */
@@ -151,17 +215,25 @@ export class Versions {
     this.#logged -= gone;
   }
 
-  /** Removes what the compaction made superfluous, of so many keys; false when all is clean. */
-  clean(keysMax: number): boolean {
+  /**
+   * Removes what the compaction made obsolete, looking at no more than `max` keys and versions;
+   * false when all is clean. It waits for reads that began before the compaction.
+   */
+  clean(max: number): boolean {
     if (this.#cleaned === this.#compacted) return false;
-    const left = this.#index.within({ from: this.#cleaningFrom, to: endless });
-    const histories: KeyHistory[] = [];
-    for (const history of left) if (histories.push(history) > keysMax) break;
-    const next = histories.splice(keysMax)[0]?.key;
-    for (const history of histories) this.#cleanKey(history);
-    this.#cleaningFrom = next ?? "";
-    if (next === undefined) this.#cleaned = this.#compacted;
-    return next !== undefined;
+    for (const pin of this.#pins) if (pin.compactRevision < this.#compacted) return true;
+    this.#cleaningFor = this.#compacted;
+    let left = max;
+    for (const batch of this.batches({ from: this.#cleaningFrom, to: endless })) {
+      for (const history of batch) {
+        const removed = this.#cleanKey(history, left);
+        this.#cleaningFrom = removed < left ? `${history.key}\0` : history.key;
+        left -= Math.max(1, removed);
+        if (left === 0) return true;
+      }
+    }
+    this.#cleaned = this.#compacted;
+    return false;
   }
 
   /** One entry of the table; they come in the order of revisions, after `restore`. */
@@ -190,7 +262,7 @@ export class Versions {
   }
 
   /** All writes since the last call, and what to call when they are in the engine. */
-  takeWrites(): { readonly writes: readonly TableWrite[]; readonly saved: () => void } {
+  takeWrites(): { readonly writes: Iterable<TableWrite>; readonly saved: () => void } {
     this.#unsavedBytes = 0;
     this.#removedBytes = 0;
     return this.#blocks.takeWrites();
@@ -241,8 +313,10 @@ export class Versions {
     this.#log[this.#logged++] = row;
   }
 
-  #cleanKey(history: KeyHistory): void {
-    for (const row of history.takeReplaced(this.#compacted)) {
+  /** Returns how many versions it removed. */
+  #cleanKey(history: KeyHistory, max: number): number {
+    const rows = history.takeReplaced({ revision: this.#compacted, max });
+    for (const row of rows) {
       const version = this.#rows.get(row);
       this.#unsavedBytes += this.#blocks.remove(version);
       this.#bytes -= version.bytes;
@@ -250,9 +324,10 @@ export class Versions {
       this.#rows.remove(row);
       this.#read.delete(row);
     }
-    if (history.newest !== undefined) return;
+    if (history.newest !== undefined) return rows.length;
     this.#index.remove(history.key);
     this.#histories.delete(history.key);
     this.#rows.histories.remove(history);
+    return rows.length;
   }
 }

@@ -119,6 +119,8 @@ export class Watches {
     let seen = 0;
     let last = 0;
     for (const version of this.#changesSince(watch)) {
+      // A long deletion may still be writing the next revision.
+      if (version.main > this.#versions.revision) break;
       const isFull = bytes >= bytesMax || seen >= versionsPerTakeMax;
       if (isFull && version.main > last) {
         return { kind: "events", events, revision: version.main - 1 };

@@ -9,7 +9,7 @@ interface Work<Request, Done, Response> {
   /** `before` is the work on the request before, if that still goes on. */
   begin(request: Request, before: Promise<Done> | undefined): Promise<Done>;
   /** Called when the client is ready for it: what is large is held once, not for all that wait. */
-  answer(done: Done): Response;
+  answer(done: Done): Response | Promise<Uint8Array>;
 }
 
 /** Resolves when everything is answered that the client sent before it ended its side. */
@@ -66,7 +66,7 @@ class OrderedStream<Request, Done, Response> {
     for (;;) {
       const [begun] = this.#begun;
       if (begun !== undefined) {
-        await this.#call.send(this.#work.answer(await begun.done));
+        await this.#call.send(await this.#work.answer(await begun.done));
         this.#begun.shift();
         this.#bytes -= begun.bytes;
         this.#wakeReceiver?.();

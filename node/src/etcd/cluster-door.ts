@@ -2,7 +2,6 @@
  * Between the services and the cluster: who asks, how long one waits, and the header of every
  * answer. A refusal is thrown here, since every call ends with it.
  */
-import { setImmediate } from "node:timers/promises";
 import type { Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
@@ -96,11 +95,6 @@ export class ClusterDoor {
 
   async readBarrier(read?: Parameters<ClusterBackend["readBarrier"]>[0]): Promise<void> {
     await inTime(this.backend.readBarrier(read));
-  }
-
-  /** Resolves when nothing is left here of what compactions took away. */
-  async cleaned(): Promise<void> {
-    while (this.backend.machine.clean(limits.keysCleanedPerTurn)) await setImmediate();
   }
 
   /** The revision is the present one unless the answer is of another. */

@@ -5,8 +5,9 @@
 import { etcd } from "@pyralog/chain/codec";
 import { checkRangeRequest, ClusterError, requestLimits } from "#cluster";
 import { answerInOrder } from "./answer-in-order.ts";
-import { refuse, valueOf, type ClusterDoor } from "./cluster-door.ts";
+import { refuse, type ClusterDoor } from "./cluster-door.ts";
 import type { StreamCall } from "./grpc/index.ts";
+import { inSlices } from "./in-slices.ts";
 
 type Call = StreamCall<etcd.BulkReads, etcd.BulkReadReplies>;
 
@@ -18,11 +19,8 @@ export function answerReads(door: ClusterDoor, call: Call): Promise<void> {
       return asked;
     },
     answer: ({ reads }) => {
-      const replies = reads.map((range) => {
-        door.assertAllowed({ range }, call);
-        return valueOf(door.backend.machine.range(range));
-      });
-      return { header: door.header(), replies };
+      for (const range of reads) door.assertAllowed({ range }, call);
+      return inSlices(door.backend.machine.reads.ranges(reads, door.header()), call);
     },
   });
 }

@@ -4,7 +4,7 @@
  */
 import { assert, bytesFromText, concatBytes, defined, emptyBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { valueOf, type ClusterDoor } from "./cluster-door.ts";
+import type { ClusterDoor } from "./cluster-door.ts";
 import type { Caller } from "./grpc/index.ts";
 import { grantLease } from "./services/lease.ts";
 
@@ -87,14 +87,13 @@ async function othersGone(
     const range = {
       ...etcd.rangeRequestWire.empty(),
       ...keysUnder(request.name),
-      limit: 1n,
       sortTarget: etcd.sortTarget.create,
       sortOrder: etcd.sortOrder.descend,
       maxCreateRevision: request.before - 1n,
     };
     door.assertAllowed({ range }, caller);
     const { revision } = machine;
-    const [other] = valueOf(machine.range(range)).kvs;
+    const other = machine.first(range);
     if (other === undefined) return;
     const filters = [etcd.watchFilter.noput];
     const deletion = { key: other.key, filters, startRevision: BigInt(revision + 1) };
@@ -104,7 +103,7 @@ async function othersGone(
 
 /** Undefined if the key was deleted meanwhile, even if its lease id was granted again. */
 export function keyOfTurn(door: ClusterDoor, { key, revision }: Turn): etcd.KeyValue | undefined {
-  const [own] = valueOf(door.backend.machine.range({ ...etcd.rangeRequestWire.empty(), key })).kvs;
+  const own = door.backend.machine.first({ ...etcd.rangeRequestWire.empty(), key });
   return own?.createRevision === revision ? own : undefined;
 }
 

@@ -55,7 +55,7 @@ export class Cluster {
   }
 
   /** Straight into the engine, as a restore does. */
-  write(writes: readonly TableWrite[]): void {
+  write(writes: Iterable<TableWrite>): void {
     for (const { key, value } of writes) {
       if (value === undefined) this.#engine.delete(hexFromBytes(key));
       else this.#engine.set(hexFromBytes(key), value);

@@ -104,6 +104,7 @@ describe("versions", () => {
     model.cluster.save();
     model.check();
     model.compact();
+    assert.equal(model.cluster.machine.clean(10_000), false);
     model.cluster.save();
     model.check();
     assert.ok(model.cluster.entries().length < 10);

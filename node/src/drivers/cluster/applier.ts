@@ -2,9 +2,10 @@
  * Applies what is committed to the one state of this member, and answers whoever waits for it. The
  * first group's log gives the order: it names the entries of the other groups that come next.
  */
-import { refused } from "@pyralog/chain/base";
+import { refused, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, decodeLogEntry } from "#cluster";
+import type { Clock, Timers } from "#ports";
 import {
   confChangeType,
   decodeConfChange,
@@ -14,29 +15,44 @@ import {
   type Entry,
 } from "#raft";
 import type { Group } from "./group.ts";
+import { clusterLimits } from "./limits.ts";
 import type { PartitionGroups } from "./partition-groups.ts";
 import type { Answer } from "./proposals.ts";
 import type { SavedState } from "./saved-state.ts";
 
 const noRequest = etcd.internalRaftRequestWire.empty();
 
-/** Entries of the first group that wait for one of another. */
-interface Waiting {
-  entries: readonly Entry[];
+/** Ends with the entries that have to wait for one of another group. */
+type Applying = Work<readonly Entry[]>;
+
+interface Caller {
   readonly resolve: (isReplaced: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Entries of the first group that wait for one of another. */
+interface Waiting extends Caller {
+  readonly entries: readonly Entry[];
 }
 
 export class Applier {
   readonly #state: SavedState;
   readonly #first: Group;
   readonly #others: PartitionGroups;
+  readonly #clock: Clock;
+  readonly #timers: Timers;
   #waiting: Waiting | undefined;
+  #isClosed = false;
 
   constructor(parts: {
     readonly state: SavedState;
     readonly first: Group;
     readonly others: PartitionGroups;
+    readonly clock: Clock;
+    readonly timers: Timers;
   }) {
+    this.#clock = parts.clock;
+    this.#timers = parts.timers;
     this.#state = parts.state;
     this.#first = parts.first;
     this.#others = parts.others;
@@ -47,23 +63,28 @@ export class Applier {
   }
 
   /**
-   * Entries of the first group. Where one of another is missing here, the promise of whether
-   * another state has taken the place of ours before it came.
+   * Entries of the first group. Where they take long, or one of another group is missing here, the
+   * promise of whether another state has taken the place of ours meanwhile.
    */
   apply(entries: readonly Entry[]): Promise<boolean> | undefined {
-    const left = this.#applyAll(entries);
-    if (left.length === 0) return undefined;
-    return new Promise((resolve) => {
-      this.#waiting = { entries: left, resolve };
+    const work = this.#applyAll(entries);
+    const left = this.#runSlice(work);
+    if (left?.length === 0) return undefined;
+    const done = new Promise<boolean>((resolve, reject) => {
+      this.#goOnWith(work, { left, caller: { resolve, reject } });
     });
+    // The group awaits its log's sync first.
+    done.catch(() => undefined);
+    return done;
   }
 
   /** The log of another group has grown. */
   goOn(): void {
     const waiting = this.#waiting;
     if (waiting === undefined) return;
-    waiting.entries = this.#applyAll(waiting.entries);
-    if (waiting.entries.length === 0) this.close();
+    this.#waiting = undefined;
+    const work = this.#applyAll(waiting.entries);
+    this.#goOnWith(work, { left: this.#runSlice(work), caller: waiting });
   }
 
   /** Where entries are missing, a later state helps as well. */
@@ -77,17 +98,42 @@ export class Applier {
 
   /** Nothing waits any more. */
   close(): void {
+    this.#isClosed = true;
     const waiting = this.#waiting;
     this.#waiting = undefined;
     waiting?.resolve(false);
   }
 
-  /** Answers with those that have to wait. */
-  #applyAll(entries: readonly Entry[]): readonly Entry[] {
+  /** Returns undefined if the work has to pause. */
+  #runSlice(work: Applying): readonly Entry[] | undefined {
+    const endMs = this.#clock.monotonicMs() + clusterLimits.applySliceMs;
+    for (let steps = 0; steps < clusterLimits.applySliceSteps; steps++) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      if (this.#clock.monotonicMs() >= endMs) break;
+    }
+    return undefined;
+  }
+
+  #goOnWith(
+    work: Applying,
+    { left, caller }: { readonly left: readonly Entry[] | undefined; readonly caller: Caller },
+  ): void {
+    if (left === undefined) {
+      const resume = (): void => {
+        this.#state.applying = undefined;
+        this.#goOnWith(work, { left: this.#runSlice(work), caller });
+      };
+      this.#state.applying = this.#timers.pause().then(resume).catch(caller.reject);
+    } else if (left.length === 0 || this.#isClosed) caller.resolve(false);
+    else this.#waiting = { ...caller, entries: left };
+  }
+
+  *#applyAll(entries: readonly Entry[]): Applying {
     let done = 0;
     for (const entry of entries) {
       // A state that came from another member may be ahead of the log it came with.
-      if (entry.index > this.#state.place.index && !this.#applyEntry(entry)) {
+      if (entry.index > this.#state.place.index && !(yield* this.#applyEntry(entry))) {
         return entries.slice(done);
       }
       done++;
@@ -96,9 +142,9 @@ export class Applier {
   }
 
   /** False where it has to wait. */
-  #applyEntry(entry: Entry): boolean {
+  *#applyEntry(entry: Entry): Work<boolean> {
     if (entry.type === entryType.confChange) this.#applyChange(entry);
-    else if (!this.#applyRequest(entry)) return false;
+    else if (!(yield* this.#applyRequest(entry))) return false;
     if (entry.term > this.#state.place.term) {
       this.#state.machine.across.leaderChanged();
       this.#first.passed(entry.term);
@@ -108,16 +154,17 @@ export class Applier {
     return true;
   }
 
-  #applyRequest({ index, data }: Entry): boolean {
+  *#applyRequest({ index, data }: Entry): Work<boolean> {
     const request = data.length === 0 ? noRequest : decodeLogEntry(data);
     const { clusterMemberAttrSet: described, partitions } = request;
-    if (partitions?.order !== undefined && !this.#applyOrder(partitions.order)) return false;
+    if (partitions?.order !== undefined && !(yield* this.#applyOrder(partitions.order)))
+      return false;
     if (described?.attributes !== undefined) {
       const member = this.#state.members.get(Number(described.memberId));
       if (member !== undefined) this.#state.members.set({ ...member, ...described.attributes });
     }
     const error = partitions?.split === undefined ? undefined : this.#split(partitions.split.key);
-    const answer = this.#state.machine.apply({ index, request });
+    const answer = yield* this.#state.machine.applyInSteps({ index, request });
     if (request.id > 0n) {
       this.#first.settle(Number(request.id), error === undefined ? answer : refused(error));
     }
@@ -125,7 +172,7 @@ export class Applier {
   }
 
   /** What the entry names is committed, so that an entry of the same term here is the same. */
-  #applyOrder({ group, index, term }: etcd.PartitionOrder): boolean {
+  *#applyOrder({ group, index, term }: etcd.PartitionOrder): Work<boolean> {
     const { partitions, machine } = this.#state;
     const known = partitions.group(group);
     // Others have taken its place, or it was told twice.
@@ -137,7 +184,8 @@ export class Applier {
     for (const entry of entries) {
       if (entry.data.length > 0) {
         const request = decodeLogEntry(entry.data);
-        answering?.settle(Number(request.id), machine.applyBefore(request));
+        const answer = yield* machine.applyBefore(request);
+        answering?.settle(Number(request.id), answer);
       }
       this.#state.replayBytes += entry.data.length;
       if (entry.term > passed) answering?.passed(entry.term);

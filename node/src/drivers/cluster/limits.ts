@@ -18,6 +18,9 @@ export const clusterLimits = Object.freeze({
   inflightBytesMax: 4 * 1024 * 1024,
   /** Entries that are applied at once. */
   appliedBytesMax: 2 * 1024 * 1024,
+  /** A long entry, such as a range deletion, pauses after so long or so many batches of keys. */
+  applySliceMs: 10,
+  applySliceSteps: 128,
   messageBytes: 512 * 1024,
   uncommittedBytesMax: 48 * 1024 * 1024,
   /** Applied entries that are not saved yet: so much is replayed after a crash. */
@@ -32,6 +35,8 @@ export const clusterLimits = Object.freeze({
   pieceBytes: 512 * 1024,
   /** Keys and versions that one turn of the event loop removes after a compaction. */
   cleanedPerTurn: 1_000,
+  /** Table entries that a checkpoint prepares in one turn. */
+  savedPerTurn: 64,
 });
 
 const { electionTicks, heartbeatTicks, messageBytes, pieceBytes } = clusterLimits;

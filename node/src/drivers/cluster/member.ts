@@ -62,7 +62,7 @@ const directory = "raft";
 
 export async function openMember(options: MemberOptions): Promise<ClusterMember> {
   const table = await GroupTable.open(options.table);
-  const state = await SavedState.open({ table, founders: options.founders });
+  const state = await SavedState.open({ ...options, table });
   const raftLog = await RaftLog.open({ disk: options.disk, directory });
   return new ClusterMember({ options, table, state, raftLog });
 }
@@ -127,7 +127,7 @@ export class ClusterMember implements ClusterBackend {
       send: (group, messages) => this.#send(group, messages),
       grown: () => this.#applier.goOn(),
     });
-    this.#applier = new Applier({ state, first, others: this.#others });
+    this.#applier = new Applier({ ...parts, first, others: this.#others });
     this.#exchange = new StateExchange({
       ...parts,
       table,
@@ -287,7 +287,8 @@ export class ClusterMember implements ClusterBackend {
   #tick(): void {
     this.#cancelTick = this.#options.timers.after(clusterLimits.tickMs, () => {
       this.#questions.expire();
-      this.#group.tick();
+      // All members pause for the same long entry, and no heartbeat is sent meanwhile.
+      if (this.#state.applying === undefined) this.#group.tick();
       this.#others.tick();
       this.#exchange.tick();
       this.#duties.tick();

@@ -79,10 +79,10 @@ export class Reclaimer {
   async #clean(): Promise<void> {
     const { state, checkpoints, timers, failed } = this.#parts;
     while (this.#isDue) {
-      if (state.machine.clean(clusterLimits.cleanedPerTurn)) {
-        checkpoints.consider(failed);
-        await timers.pause();
-      } else await checkpoints.flush();
+      // First, so that the answers to entries of this turn have pinned what they read.
+      await timers.pause();
+      if (state.machine.clean(clusterLimits.cleanedPerTurn)) checkpoints.consider(failed);
+      else await checkpoints.flush();
     }
   }
 }

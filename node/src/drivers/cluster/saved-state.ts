@@ -14,8 +14,10 @@ import {
 } from "@pyralog/chain/codec";
 import { bytesFromText, equalBytes } from "@pyralog/chain/base";
 import { clusterIdOf, KeyValueMachine, Members, Partitions, partitionTableWire } from "#cluster";
+import type { TableWrite, Timers } from "#ports";
 import type { ConfState, EntryId, Snapshot } from "#raft";
 import type { GroupTable, Staged } from "#storage";
+import { clusterLimits } from "./limits.ts";
 
 export const aboutWire = message("pyralog.cluster.v1.About", {
   index: safeUint64(1),
@@ -39,6 +41,7 @@ export interface SavedPlace {
 
 export class SavedState {
   readonly #table: GroupTable;
+  readonly #timers: Timers;
   machine: KeyValueMachine;
   members = new Members([]);
   partitions = new Partitions();
@@ -49,15 +52,18 @@ export class SavedState {
   place: EntryId = { index: 0, term: 0 };
   /** Bytes of the entries that were applied since the last save. */
   replayBytes = 0;
+  /** Set while a long entry pauses: the state is not whole. Resolves after its next steps. */
+  applying: Promise<void> | undefined;
   #saving: Promise<SavedPlace> | undefined;
   #replaced: Promise<void> = Promise.resolve();
 
   /** `founders` are the first members of a cluster that is new; others learn theirs from it. */
   static async open(parts: {
     readonly table: GroupTable;
+    readonly timers: Timers;
     readonly founders: readonly etcd.Member[];
   }): Promise<SavedState> {
-    const state = new SavedState(parts.table);
+    const state = new SavedState(parts.table, parts.timers);
     await state.#load(state.machine);
     if (state.place.index > 0 || parts.founders.length === 0) return state;
     // All founders begin at the same entry, as if one of them had been first.
@@ -70,7 +76,8 @@ export class SavedState {
     return state;
   }
 
-  private constructor(table: GroupTable) {
+  private constructor(table: GroupTable, timers: Timers) {
+    this.#timers = timers;
     this.#table = table;
     this.machine = new KeyValueMachine({ committed: table.reader() });
   }
@@ -105,13 +112,18 @@ export class SavedState {
   }
 
   async #save(): Promise<SavedPlace> {
+    while (this.applying !== undefined) await this.applying;
     const { place, confState, clusterId } = this;
     const { table } = this.partitions;
     const members = this.members.list();
     const about = { ...place, confState, members, clusterId, partitions: table };
     this.replayBytes = 0;
     const { writes, saved } = this.machine.takeChanges();
-    await this.#table.write([...writes, { key: aboutKey, value: aboutWire.encode(about) }]);
+    const batch: TableWrite[] = [{ key: aboutKey, value: aboutWire.encode(about) }];
+    for (const write of writes) {
+      if (batch.push(write) % clusterLimits.savedPerTurn === 0) await this.#timers.pause();
+    }
+    await this.#table.write(batch);
     saved();
     return { place, confState, partitions: new Partitions(table) };
   }

@@ -2,7 +2,7 @@
 import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
 import { assert, equalBytes } from "@pyralog/chain/base";
 import { ClusterError } from "#cluster";
-import { valueOf, type ClusterDoor } from "../cluster-door.ts";
+import type { ClusterDoor } from "../cluster-door.ts";
 import { GrpcError, streaming, unary, type Caller, type Methods } from "../grpc/index.ts";
 import { changed, createdAt, giveUpTurn, keyOfTurn, keysUnder, takeTurn } from "../turns.ts";
 
@@ -130,10 +130,9 @@ function leaderOf(
   const range = {
     ...etcd.rangeRequestWire.empty(),
     ...keysUnder(name),
-    limit: 1n,
     sortTarget: etcd.sortTarget.create,
     sortOrder: etcd.sortOrder.ascend,
   };
   door.assertAllowed({ range }, caller);
-  return valueOf(door.backend.machine.range(range)).kvs[0];
+  return door.backend.machine.first(range);
 }

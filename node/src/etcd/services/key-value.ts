@@ -1,4 +1,5 @@
 /** etcdserverpb.KV: reads here, writes through the log. */
+import { setImmediate } from "node:timers/promises";
 import { assert } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
@@ -9,8 +10,10 @@ import {
   ClusterError,
   isReadOnly,
 } from "#cluster";
-import { refuse, valueOf, type ClusterDoor } from "../cluster-door.ts";
+import { refuse, type ClusterDoor } from "../cluster-door.ts";
 import { unary, type Caller, type Methods } from "../grpc/index.ts";
+import { inSlices } from "../in-slices.ts";
+import { etcdLimits } from "../limits.ts";
 
 export function keyValueMethods(door: ClusterDoor): Methods {
   return {
@@ -33,7 +36,7 @@ export function keyValueMethods(door: ClusterDoor): Methods {
         refuse(checkDeleteRangeRequest(deleteRange));
         const outcome = await door.propose({ deleteRange }, caller);
         assert(outcome.kind === "deleteRange", "a deletion is answered as one");
-        return { ...outcome.response, header: door.header(outcome.revision) };
+        return inSlices(outcome.encode(door.header(outcome.revision)), caller);
       },
     ),
     "/etcdserverpb.KV/Txn": unary(
@@ -45,11 +48,18 @@ export function keyValueMethods(door: ClusterDoor): Methods {
       async (compaction, caller) => {
         door.assertAdministrator(caller);
         const outcome = await door.propose({ compaction }, caller);
-        if (compaction.physical) await door.cleaned();
+        if (compaction.physical) await cleaned(door);
         return { header: door.header(outcome.revision) };
       },
     ),
   };
+}
+
+/** Resolves when nothing is left here of what compactions took away. */
+async function cleaned({ backend }: ClusterDoor): Promise<void> {
+  // It pauses first, so that the answers to entries of this turn have pinned what they read.
+  do await setImmediate();
+  while (backend.machine.clean(etcdLimits.keysCleanedPerTurn));
 }
 
 interface Asked<Request> {
@@ -60,32 +70,30 @@ interface Asked<Request> {
 async function range(
   door: ClusterDoor,
   { request, caller }: Asked<etcd.RangeRequest>,
-): Promise<etcd.RangeResponse> {
+): Promise<Uint8Array> {
   if (!request.serializable && door.backend.status().isLearner) {
     throw new ClusterError("LEARNER_UNSUPPORTED");
   }
   refuse(checkRangeRequest(request));
   if (!request.serializable) await door.readBarrier({ range: request });
   door.assertAllowed({ range: request }, caller);
-  const response = valueOf(door.backend.machine.range(request));
-  return { ...response, header: door.header() };
+  return inSlices(door.backend.machine.reads.range(request, door.header()), caller);
 }
 
 /** One that writes nothing needs no place in the log. */
 async function transact(
   door: ClusterDoor,
   { request, caller }: Asked<etcd.TxnRequest>,
-): Promise<etcd.TxnResponse> {
+): Promise<Uint8Array> {
   refuse(checkTxnRequest(request));
   if (!isReadOnly(request)) {
     const outcome = await door.propose({ txn: request }, caller);
     assert(outcome.kind === "txn", "a transaction is answered as one");
-    return { ...outcome.response, header: door.header(outcome.revision) };
+    return inSlices(outcome.encode(door.header(outcome.revision)), caller);
   }
   if (!isSerializable(request)) await door.readBarrier({ txn: request });
   door.assertAllowed({ txn: request }, caller);
-  const response = valueOf(door.backend.machine.readTxn(request));
-  return { ...response, header: door.header() };
+  return inSlices(door.backend.machine.reads.txn(request, door.header()), caller);
 }
 
 /** Whether every read in it is content with what this member has. */

@@ -1,10 +1,10 @@
 /** etcdserverpb.Maintenance: alarms, status, hashes, backups, and who leads. */
 import { createHash } from "node:crypto";
-import { setImmediate } from "node:timers/promises";
-import { assert, type Work } from "@pyralog/chain/base";
+import { assert } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType, ClusterError } from "#cluster";
 import { valueOf, type ClusterDoor } from "../cluster-door.ts";
+import { inSlices } from "../in-slices.ts";
 import { inTime } from "../in-time.ts";
 import { streaming, unary, type Methods, type StreamCall } from "../grpc/index.ts";
 
@@ -66,7 +66,7 @@ function hashMethods(door: ClusterDoor): Methods {
       { request: etcd.hashRequestWire, response: etcd.hashResponseWire },
       async (_request, caller) => {
         door.assertAdministrator(caller);
-        const { hash } = valueOf(await unhurried(door.backend.machine.hashKv(0n)));
+        const { hash } = valueOf(await inSlices(door.backend.machine.hashKv(0n), caller));
         return { header: door.header(), hash };
       },
     ),
@@ -74,7 +74,7 @@ function hashMethods(door: ClusterDoor): Methods {
       { request: etcd.hashKVRequestWire, response: etcd.hashKVResponseWire },
       async ({ revision }, caller) => {
         door.assertAdministrator(caller);
-        const answer = valueOf(await unhurried(door.backend.machine.hashKv(revision)));
+        const answer = valueOf(await inSlices(door.backend.machine.hashKv(revision), caller));
         const { hash, compactRevision, hashRevision } = answer;
         return {
           header: door.header(),
@@ -85,15 +85,6 @@ function hashMethods(door: ClusterDoor): Methods {
       },
     ),
   };
-}
-
-/** Others have their turn between its steps. */
-async function unhurried<Value>(work: Work<Value>): Promise<Value> {
-  for (;;) {
-    const turn = work.next();
-    if (turn.done === true) return turn.value;
-    await setImmediate();
-  }
 }
 
 function statusOf(door: ClusterDoor): etcd.StatusResponse {

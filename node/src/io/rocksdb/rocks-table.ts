@@ -9,8 +9,9 @@ import type { Engine } from "./load-engine.ts";
 
 /** Entries read before the event loop has a turn. */
 const scanPage = 500;
-/** Writes handed over before the event loop has a turn. */
+/** Writes handed over before the event loop has a turn; a large value counts for several. */
 const writesPerTurn = 2_000;
+const bytesPerWrite = 2_048;
 
 const bufferBytesDefault = 16 * 1024 * 1024;
 
@@ -149,7 +150,8 @@ export class RocksTable implements Table {
     for (const { key, value } of batch) {
       if (value === undefined) transaction.removeSync(key);
       else transaction.putSync(key, value);
-      if (--left > 0) continue;
+      left -= 1 + Math.floor((value?.length ?? 0) / bytesPerWrite);
+      if (left > 0) continue;
       left = writesPerTurn;
       await systemTimers.pause();
     }

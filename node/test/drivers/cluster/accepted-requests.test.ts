@@ -4,7 +4,15 @@ import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { checkTxnRequest, memberIdOf, tableKeyBytesMax } from "#cluster";
 import type { ClusterMember } from "#drivers";
-import { aCompare, aPut, aRange, aTxn, Cluster, txnInside } from "../../cluster/a-cluster.ts";
+import {
+  aCompare,
+  aDelete,
+  aPut,
+  aRange,
+  aTxn,
+  Cluster,
+  txnInside,
+} from "../../cluster/a-cluster.ts";
 import { ACluster, get, put } from "./a-cluster.ts";
 
 type Request = Partial<etcd.InternalRaftRequest>;
@@ -115,6 +123,29 @@ describe("a request that could stop a member", () => {
         const answer = await member.changeMembers({ kind: "promote", id });
         assert.equal(answer.kind === "refused" && answer.error.code, "MEMBER_NOT_FOUND");
         await assert.rejects(member.moveLeader(id), { code: "TRANSFEREE_BAD" });
+      }
+    }));
+});
+
+describe("a deletion that pauses", () => {
+  it("is saved whole, and followed by the writes behind it, on every member", () =>
+    inCluster(3, async (cluster) => {
+      const member = cluster.member("m0");
+      for (const sequence of [1n, 2n, 3n]) {
+        const puts = Array.from({ length: 4000 }, (_, at) => aPut(`k/${sequence}/${at}`).put);
+        await member.propose({ bulkBatch: { client: 1n, sequence, puts } });
+      }
+      const before = put(member, ["before", "answered meanwhile"]);
+      const deleted = member.propose(aDelete(["k/", "k0"]));
+      const written = put(member, ["k/1/1", "again"]);
+      await before;
+      assert.ok(member.machine.appliedIndex > member.status().raftAppliedIndex, "it pauses");
+      await Promise.all([member.defragment(), deleted, written]);
+      for (const other of cluster.members.values()) {
+        assert.deepEqual(
+          [await get(other, "k/1/1"), await get(other, "k/3/9")],
+          ["again", undefined],
+        );
       }
     }));
 });

@@ -1,0 +1,165 @@
+/**
+ * Responses that may be long. A reply only says what to read, so applying an entry reads nothing;
+ * the one member that answers encodes it in steps, copying each KeyValue as it is stored.
+ */
+import { concatBytes, type Work } from "@pyralog/chain/base";
+import { etcd, Writer } from "@pyralog/chain/codec";
+import { requestLimits } from "./check-request.ts";
+import { ClusterError } from "./errors.ts";
+import { countOf, select, withoutValue, type CountedRead, type RangeRead } from "./read-range.ts";
+import { keysPerStep, type Versions } from "./versions.ts";
+
+export interface DeleteReply {
+  readonly kind: "deleteRange";
+  readonly deleted: number;
+  /** Finds the deleted keys, if they were asked for. */
+  readonly previous: RangeRead | undefined;
+}
+
+export interface TxnReply {
+  readonly kind: "txn";
+  readonly succeeded: boolean;
+  /** Each with the revision for its header. */
+  readonly replies: readonly { readonly reply: Reply; readonly revision: number }[];
+}
+
+export type Reply =
+  | { readonly kind: "range"; readonly read: CountedRead }
+  | { readonly kind: "put"; readonly prevKv: etcd.KeyValue | undefined }
+  | DeleteReply
+  | TxnReply
+  /** The answer to one message of the bulk read stream. */
+  | { readonly kind: "reads"; readonly reads: readonly CountedRead[] }
+  /** To an operation without a request. */
+  | { readonly kind: "nothing" };
+
+type Header = etcd.ResponseHeader | undefined;
+
+/** Field numbers, as the messages in the codec have them. */
+const fields = { kvs: 2, prevKvs: 3, responses: 3, replies: 2 } as const;
+const operationFields = { range: 1, put: 2, deleteRange: 3, txn: 4 } as const;
+const lengthDelimited = 2;
+const bytesPerStep = 64 * 1024;
+/** Shared by all replies: none leaves anything in it while it pauses. */
+const writer = new Writer();
+
+export class ReplyEncoder {
+  readonly #versions: Versions;
+  readonly #chunks: Uint8Array[] = [];
+  #length = 0;
+
+  constructor(versions: Versions) {
+    this.#versions = versions;
+  }
+
+  /**
+   * Once for each encoder.
+   * @yields between steps
+   * @throws ClusterError `RESPONSE_TOO_LARGE`
+   */
+  *encode(reply: Reply, header: Header): Work<Uint8Array> {
+    yield* this.#reply(reply, header);
+    if (this.#length <= bytesPerStep) return concatBytes(this.#chunks);
+    const whole = new Uint8Array(this.#length);
+    let at = 0;
+    for (const chunk of this.#chunks) {
+      whole.set(chunk, at);
+      at += chunk.length;
+      yield;
+    }
+    return whole;
+  }
+
+  *#reply(reply: Reply, header: Header): Work<void> {
+    switch (reply.kind) {
+      case "range": {
+        const empty = etcd.rangeResponseWire.empty();
+        this.#add(etcd.rangeResponseWire.encode({ ...empty, header }));
+        const more = yield* this.#records(reply.read, fields.kvs);
+        const count = yield* countOf(this.#versions, reply.read);
+        this.#add(etcd.rangeResponseWire.encode({ ...empty, more, count }));
+        return;
+      }
+      case "put":
+        this.#add(etcd.putResponseWire.encode({ header, prevKv: reply.prevKv }));
+        return;
+      case "deleteRange": {
+        const deleted = BigInt(reply.deleted);
+        this.#add(etcd.deleteRangeResponseWire.encode({ header, deleted, prevKvs: [] }));
+        if (reply.previous !== undefined) yield* this.#records(reply.previous, fields.prevKvs);
+        return;
+      }
+      case "txn":
+        yield* this.#transaction(reply, header);
+        return;
+      case "reads":
+        this.#add(etcd.bulkReadRepliesWire.encode({ header, replies: [] }));
+        for (const [index, read] of reply.reads.entries()) {
+          const close = this.#open(fields.replies);
+          yield* this.#reply({ kind: "range", read }, undefined);
+          close();
+          if ((index + 1) % keysPerStep === 0) yield;
+        }
+        return;
+      case "nothing":
+    }
+  }
+
+  *#transaction({ succeeded, replies }: TxnReply, header: Header): Work<void> {
+    this.#add(etcd.txnResponseWire.encode({ header, succeeded, responses: [] }));
+    for (const [index, { reply, revision }] of replies.entries()) {
+      const before = this.#length;
+      const closeOperation = this.#open(fields.responses);
+      if (reply.kind !== "nothing" && reply.kind !== "reads") {
+        const close = this.#open(operationFields[reply.kind]);
+        yield* this.#reply(reply, {
+          ...etcd.responseHeaderWire.empty(),
+          revision: BigInt(revision),
+        });
+        close();
+      }
+      closeOperation();
+      const isLong = reply.kind === "txn" || this.#length - before >= bytesPerStep;
+      if (isLong || (index + 1) % keysPerStep === 0) yield;
+    }
+  }
+
+  /** Returns whether the read's limit left keys out. */
+  *#records(read: RangeRead, field: number): Work<boolean> {
+    const { rows, more } = yield* select(this.#versions, read);
+    writer.clear();
+    for (const [index, row] of rows.entries()) {
+      const record = this.#versions.encoded(row);
+      writer.uint32(8 * field + lengthDelimited);
+      if (read.request.keysOnly) {
+        const opened = writer.open();
+        etcd.keyValueWire.write(writer, withoutValue(etcd.keyValueWire.decode(record)));
+        writer.close(opened);
+      } else writer.bytes(record);
+      if ((index + 1) % keysPerStep > 0 && writer.position < bytesPerStep) continue;
+      this.#add(writer.finish());
+      yield;
+      writer.clear();
+    }
+    this.#add(writer.finish());
+    return more;
+  }
+
+  /** Begins a nested message; the returned function ends it, and fills its length in. */
+  #open(field: number): () => void {
+    const [at, start] = [this.#chunks.push(new Uint8Array(0)) - 1, this.#length];
+    return () => {
+      writer.clear();
+      writer.uint32(8 * field + lengthDelimited);
+      writer.uint32(this.#length - start);
+      this.#length += writer.position;
+      this.#chunks[at] = writer.finish();
+    };
+  }
+
+  #add(chunk: Uint8Array): void {
+    this.#length += chunk.length;
+    if (this.#length > requestLimits.responseBytesMax) throw new ClusterError("RESPONSE_TOO_LARGE");
+    this.#chunks.push(chunk);
+  }
+}

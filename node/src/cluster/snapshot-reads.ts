@@ -1,0 +1,106 @@
+/**
+ * Long reads of one machine. Each sees one revision while writes and compactions go on, and returns
+ * its response encoded. Whoever begins one must run it to its end, or throw into it.
+ */
+import { finish, type Work } from "@pyralog/chain/base";
+import type { etcd, Message } from "@pyralog/chain/codec";
+import { ClusterError } from "./errors.ts";
+import type { Keyspace } from "./key-values.ts";
+import { checkRevision, createRead, withCount, type CountedRead } from "./read-range.ts";
+import { ReplyEncoder, type Reply } from "./replies.ts";
+import { transact } from "./transaction.ts";
+
+/** @throws ClusterError from any of its steps */
+type Encoding = Work<Uint8Array>;
+type Header = etcd.ResponseHeader | undefined;
+
+/**
+ * The response to a write that is applied. It is read on demand, in the same turn of the event
+ * loop: later, a compaction may have removed what it needs.
+ */
+export class DeferredAnswer<Kind extends string, Response> {
+  readonly kind: Kind;
+  readonly encode: (header: Header) => Encoding;
+  readonly #wire: Message<Response>;
+
+  constructor(parts: {
+    readonly kind: Kind;
+    readonly wire: Message<Response>;
+    readonly encode: (header: Header) => Encoding;
+  }) {
+    this.kind = parts.kind;
+    this.#wire = parts.wire;
+    this.encode = parts.encode;
+  }
+
+  /** Without a pause, for responses that are known to be small. */
+  get response(): Response {
+    return this.#wire.decode(finish(this.encode(undefined)));
+  }
+}
+
+export class SnapshotReads {
+  readonly #keyspace: Keyspace;
+  #isClosed = false;
+
+  constructor(keyspace: Keyspace) {
+    this.#keyspace = keyspace;
+  }
+
+  /** A RangeResponse. */
+  range(request: etcd.RangeRequest, header: Header): Encoding {
+    return this.deferred({ kind: "range", read: this.#readOf(request) })(header);
+  }
+
+  /** A BulkReadReplies. */
+  ranges(requests: readonly etcd.RangeRequest[], header: Header): Encoding {
+    const reads = requests.map((request) => this.#readOf(request));
+    return this.deferred({ kind: "reads", reads })(header);
+  }
+
+  /** A TxnResponse, for a transaction that writes nothing in either branch. */
+  txn(request: etcd.TxnRequest, header: Header): Encoding {
+    return this.#pinned(this.#txn(request, header), this.#keyspace.versions.compactRevision);
+  }
+
+  /** Encodes the reply when asked to. */
+  deferred(reply: Reply): (header: Header) => Encoding {
+    const { versions } = this.#keyspace;
+    const { compactRevision } = versions;
+    return (header) =>
+      this.#pinned(new ReplyEncoder(versions).encode(reply, header), compactRevision);
+  }
+
+  /** Another machine has taken the place of this one, whose table entries are dropped. */
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  #readOf(request: etcd.RangeRequest): CountedRead {
+    const { versions } = this.#keyspace;
+    const error = checkRevision(versions, request.revision);
+    if (error !== undefined) throw error;
+    return withCount(versions, createRead(request, versions.committed));
+  }
+
+  *#txn(request: etcd.TxnRequest, header: Header): Encoding {
+    const reply = yield* transact(this.#keyspace, request);
+    if (reply.kind === "refused") throw reply.error;
+    return yield* new ReplyEncoder(this.#keyspace.versions).encode(reply.value, header);
+  }
+
+  *#pinned(work: Encoding, compactRevision: number): Encoding {
+    const release = this.#keyspace.versions.pin(compactRevision);
+    if (release === undefined) throw new ClusterError("REVISION_COMPACTED");
+    try {
+      while (!this.#isClosed) {
+        const step = work.next();
+        if (step.done === true) return step.value;
+        yield;
+      }
+      throw new ClusterError("STATE_REPLACED");
+    } finally {
+      release();
+    }
+  }
+}
