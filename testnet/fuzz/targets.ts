@@ -8,6 +8,7 @@ export const targetNames = [
   "genesis",
   "evidence",
   "ethereum",
+  "etcd",
 ] as const;
 
 export type TargetName = (typeof targetNames)[number];

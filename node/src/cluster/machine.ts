@@ -365,7 +365,10 @@ export class KeyValueMachine {
     return decidedAt > 0 && (this.leases.get(id)?.grantedAt ?? 0) > decidedAt;
   }
 
-  /** All keys of the lease go in one revision; what is held goes after the outcome. */
+  /**
+   * All keys of the lease go in one revision; what is held goes after the outcome.
+   * @yields between batches of keys
+   */
   *#revoke(id: bigint, request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
     if (this.leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
       return refused(new ClusterError("LEASE_NOT_FOUND"));

@@ -124,12 +124,18 @@ interface Ranked {
   readonly value: Uint8Array;
 }
 
-/** Equal ranks stay in key order. Without an order, the target is sorted upwards. */
+/**
+ * Equal ranks stay in key order. Without an order, the target is sorted upwards.
+ * @yields as `select`
+ */
 function* inRankOrder(versions: Versions, { read, max }: Search): Work<readonly number[]> {
   const { request } = read;
   const sign = request.sortOrder === etcd.sortOrder.descend ? -1 : 1;
   const compare = (one: Ranked, other: Ranked): number =>
-    sign * (one.number - other.number || compareBytes(one.value, other.value));
+    sign *
+    (one.number === other.number
+      ? compareBytes(one.value, other.value)
+      : one.number - other.number);
   // As in etcd, a request with neither order nor filter is cut to its limit before it is sorted.
   const isCutFirst = request.sortOrder === etcd.sortOrder.none && !isFiltered(request);
   let ranked: Ranked[] = [];

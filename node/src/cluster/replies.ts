@@ -124,7 +124,10 @@ export class ReplyEncoder {
     }
   }
 
-  /** Returns whether the read's limit left keys out. */
+  /**
+   * Returns whether the read's limit left keys out.
+   * @yields between batches of keys
+   */
   *#records(read: RangeRead, field: number): Work<boolean> {
     const { rows, more } = yield* select(this.#versions, read);
     writer.clear();

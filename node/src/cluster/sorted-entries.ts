@@ -110,7 +110,7 @@ export class SortedEntries<E extends Entry> {
       const [start, end] = [this.#lowerBound(next), this.#lowerBound(to)];
       const { at } = start;
       let { runAt } = start;
-      for (; at === 0 && runAt < end.runAt; runAt++) {
+      for (; start.at === 0 && runAt < end.runAt; runAt++) {
         const known = this.#runs[runAt]?.pastCounts?.get(past.revision);
         if (known === undefined) break;
         count += known;

@@ -20,6 +20,7 @@ import {
   powerTotalMax,
   validatorsMax,
 } from "@pyralog/chain/types";
+import { requestLimits } from "#cluster";
 import { driverLimits } from "#drivers";
 import { ethereumLimits } from "#ethereum";
 import { etcdLimits } from "#etcd";
@@ -61,6 +62,7 @@ const defaults = {
   "node/drivers": driverLimits,
   "node/storage": storageLimits,
   "node/rpc": rpcLimits,
+  "node/cluster": requestLimits,
   "node/etcd": etcdLimits,
   "node/ethereum": ethereumLimits,
 };

@@ -63,7 +63,7 @@ function expectedOf(records: readonly etcd.KeyValue[], request: etcd.RangeReques
     .toSorted((one, other) => (sortOrder === 2 ? order(other, one) : order(one, other)));
   const found = request.countOnly ? [] : sorted;
   const kvs = found
-    .slice(0, Number(request.limit) || undefined)
+    .slice(0, request.limit > 0n ? Number(request.limit) : undefined)
     .map((one) => ({ ...one, value: request.keysOnly ? new Uint8Array(0) : one.value }));
   return { header: undefined, kvs, more: found.length > kvs.length, count: BigInt(inside.length) };
 }

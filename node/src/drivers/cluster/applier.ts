@@ -141,7 +141,10 @@ export class Applier {
     return [];
   }
 
-  /** False where it has to wait. */
+  /**
+   * False where it has to wait.
+   * @yields within a long entry
+   */
   *#applyEntry(entry: Entry): Work<boolean> {
     if (entry.type === entryType.confChange) this.#applyChange(entry);
     else if (!(yield* this.#applyRequest(entry))) return false;
@@ -171,7 +174,10 @@ export class Applier {
     return true;
   }
 
-  /** What the entry names is committed, so that an entry of the same term here is the same. */
+  /**
+   * What the entry names is committed, so that an entry of the same term here is the same.
+   * @yields within a long entry
+   */
   *#applyOrder({ group, index, term }: etcd.PartitionOrder): Work<boolean> {
     const { partitions, machine } = this.#state;
     const known = partitions.group(group);
