@@ -2,11 +2,13 @@
 import { hostname, networkInterfaces } from "node:os";
 import { textFromTcpAddress, type ClusterConfig } from "#config";
 
+type Settings = Pick<ClusterConfig, "clientUrls" | "hostNames" | "certFile" | "members">;
+
 const wildcards: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
 /** `self` is this node's id. */
 export function clientUrlsOf(
-  config: ClusterConfig,
+  config: Settings,
   { self, host, port }: { readonly self: string; readonly host: string; readonly port: number },
 ): readonly string[] {
   if (config.clientUrls.length > 0) return config.clientUrls;
@@ -17,7 +19,7 @@ export function clientUrlsOf(
 }
 
 /** The names that the operator has given this node anywhere: HTTP requests may use them. */
-export function hostNamesOf(config: ClusterConfig, self: string): readonly string[] {
+export function hostNamesOf(config: Settings, self: string): readonly string[] {
   const own = config.members.filter(({ peerId }) => peerId === self).map(({ host }) => host);
   const advertised = config.clientUrls.map((url) => url.replaceAll(/^https?:\/\/|:\d+$/g, ""));
   return [...config.hostNames, ...advertised, ...own, hostname()];
