@@ -22,7 +22,7 @@ export { fetchPeerCount } from "./fetch-peer-count.ts";
 export { fetchRound, type Round } from "./fetch-round.ts";
 export { fetchPool, fetchTransfers } from "./fetch-shielded.ts";
 export { fetchStatus, type NodeStatus } from "./fetch-status.ts";
-export { fetchValidatorAddresses } from "./fetch-validators.ts";
+export { fetchValidatorAddresses, fetchVotingPowers } from "./fetch-validators.ts";
 export { fetchPowerRules, fetchRecentSigners, type PowerRules } from "./fetch-voting.ts";
 export { findTx, type FoundTx } from "./find-tx.ts";
 export { queryApp, type Query } from "./query-app.ts";

@@ -40,6 +40,8 @@ export class WholeChain implements Rpc {
   readonly url = "http://whole";
   /** Validators that `commit` shows as absent. */
   readonly silent = new Set<string>();
+  /** Members of the engine's set that the staking module does not know. */
+  readonly unstaked = new Set<string>();
   readonly #chain: Chain;
   readonly #txs = new Map<string, { readonly tx: Uint8Array; readonly result: TxResult }>();
 
@@ -105,6 +107,8 @@ export class WholeChain implements Rpc {
     switch (method) {
       case "status":
         return this.#status();
+      case "validators":
+        return this.#validators();
       case "commit":
         return this.#commit();
       case "abci_query":
@@ -118,13 +122,20 @@ export class WholeChain implements Rpc {
     }
   }
 
+  #validators(): unknown {
+    const validators = [...names, ...this.unstaked].map((name) => ({
+      address: consensusAddressOf(name),
+      voting_power: String(power),
+    }));
+    return { validators, total: String(validators.length) };
+  }
+
   #commit(): unknown {
-    const signatures = names.map((name) => {
-      const publicKey = createPublicKey({ type: "ed25519", bytes: aValidator(name).publicKey });
-      return this.silent.has(name)
+    const signatures = [...names, ...this.unstaked].map((name) =>
+      this.silent.has(name)
         ? { block_id_flag: 1, validator_address: "" }
-        : { block_id_flag: 2, validator_address: hexFromBytes(validatorAddress(publicKey)) };
-    });
+        : { block_id_flag: 2, validator_address: consensusAddressOf(name) },
+    );
     return { signed_header: { commit: { signatures } } };
   }
 
@@ -179,4 +190,9 @@ export class WholeChain implements Rpc {
       },
     };
   }
+}
+
+function consensusAddressOf(name: string): string {
+  const publicKey = createPublicKey({ type: "ed25519", bytes: aValidator(name).publicKey });
+  return hexFromBytes(validatorAddress(publicKey));
 }

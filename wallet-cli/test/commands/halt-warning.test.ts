@@ -50,6 +50,13 @@ describe("the warning before a stake change", function () {
     assert.equal(await isWarned(creating("10pyr")), true);
   });
 
+  it("counts a genesis validator that has power without stake", async () => {
+    chain.unstaked.add("founder");
+    assert.equal(await isWarned(creating("14pyr")), false);
+    assert.equal(await isWarned(creating("15pyr")), true);
+    chain.unstaked.clear();
+  });
+
   it("covers stake that goes to a silent validator, or leaves a signing one", async () => {
     const more = { validator: "c0", amount: "20pyr" };
     const options = { from: "alice", passwordFile: wallet.passwordFile, yes: true };

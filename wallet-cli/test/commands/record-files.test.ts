@@ -58,6 +58,7 @@ describe("the files of data import and export", () => {
     const texts = [
       'key,value\na,"1,5"\nb,',
       "sep=;\r\nKey; Value;\r\na;1,5;\r\n;;\r\nb;;\r\n\r\n",
+      'key, value\na, "1,5"\nb,',
       "\nvalue\tkey\r1,5\ta\r\tb\r",
     ];
     for (const text of texts) assert.deepEqual(inHex(await fromCsv(text)), wanted);

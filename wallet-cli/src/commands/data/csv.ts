@@ -76,7 +76,7 @@ async function* rowsIn(
   let next = 1;
   const lines = new WeakMap<readonly string[], number>();
   const parser = parse({
-    delimiter: /[,;\t|]/.exec(start)?.[0] ?? ",",
+    delimiter: separatorsOf(start),
     record_delimiter: ["\r\n", "\n", "\r"],
     relax_column_count: true,
     max_record_size: lineLengthMax,
@@ -98,6 +98,12 @@ async function* rowsIn(
         : 'a quote is misplaced or left open; quote the whole cell, and write "" for a quote in it';
     throw usage(`${name}, line ${next}: ${problem}`);
   }
+}
+
+/** If the header has a space after its separator, that space is no part of a cell below either. */
+function separatorsOf(start: string): string[] {
+  const [, separator = ",", space = ""] = /([,;\t|])( ?)/.exec(start) ?? [];
+  return space === "" ? [separator] : [separator + space, separator];
 }
 
 function headerFrom(cells: readonly string[], place: string): readonly string[] {

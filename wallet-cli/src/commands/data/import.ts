@@ -51,7 +51,8 @@ export async function importRecords(
 async function* recordsIn({ handle, name, format }: Source): AsyncGenerator<FileRecord> {
   const { value: start = "" } = await textOf(handle, name).next();
   const texts = textOf(handle, name);
-  if ((format ?? (/^\s*[[{]/.test(start) ? "jsonl" : "csv")) === "jsonl") {
+  const seemsJson = /^\s*[[{]/.test(start) || /\.(?:jsonl?|ndjson)$/i.test(name);
+  if (format === undefined ? seemsJson : format === "jsonl") {
     yield* readJsonLines(texts, name);
   } else {
     const { readCsv } = await import("./csv.ts");

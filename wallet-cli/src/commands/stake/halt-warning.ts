@@ -11,6 +11,7 @@ import {
   fetchPowerRules,
   fetchRecentSigners,
   fetchValidators,
+  fetchVotingPowers,
   type Chain,
 } from "#client";
 import { plain } from "#render";
@@ -38,6 +39,13 @@ interface Registry {
 }
 
 const { clusterStatus } = membershipWires;
+/** `pyralogd init` makes one: it is in the engine's set, and unknown to the staking module. */
+const genesisValidator = {
+  name: "a genesis validator",
+  isJailed: false,
+  isAdmitted: true,
+  isFixed: true,
+};
 
 /** Returns the lines to show, or none if the chain would keep enough signing power. */
 export async function haltWarning(
@@ -46,13 +54,24 @@ export async function haltWarning(
 ): Promise<readonly string[]> {
   if (changes.length === 0) return [];
   const { rpc } = context;
-  const [validators, signers, rules, registry] = await Promise.all([
+  const [validators, powers, signers, rules, registry] = await Promise.all([
     fetchValidators(rpc),
+    fetchVotingPowers(rpc),
     fetchRecentSigners(rpc, actor.chain.height),
     fetchPowerRules(rpc),
     registryOf(context),
   ]);
-  const before = validators.map((each) => candidateOf(each, { signers, registry }));
+  const staked = new Set(validators.map(consensusAddressOf));
+  const unstaked = [...powers].filter(([address]) => !staked.has(address));
+  const before: Candidate[] = [
+    ...validators.map((each) => candidateOf(each, { signers, registry })),
+    ...unstaked.map(([address, power]) => ({
+      ...genesisValidator,
+      operator: address,
+      tokens: power * rules.powerReduction,
+      isSigning: signers.has(address),
+    })),
+  ];
   const jailed = await jailedBy(context, { actor, changes, validators });
   const after = changes
     .reduce((candidates, change) => changed(candidates, { change, registry }), before)
@@ -89,17 +108,20 @@ function candidateOf(
   validator: StakingValidatorMessage,
   { signers, registry }: { readonly signers: ReadonlySet<string>; readonly registry: Registry },
 ): Candidate {
-  const { operatorAddress: operator, consensusPubkey, jailed } = validator;
-  const { key: bytes } = keyWire.decode(consensusPubkey?.value ?? new Uint8Array());
-  const address = validatorAddress(createPublicKey({ type: "ed25519", bytes }));
+  const { operatorAddress: operator, jailed } = validator;
   return {
     operator,
     name: validator.description.moniker,
     tokens: BigInt(validator.tokens),
     isJailed: jailed,
     isAdmitted: isAdmitted(operator, registry),
-    isSigning: !jailed && signers.has(hexFromBytes(address).toUpperCase()),
+    isSigning: !jailed && signers.has(consensusAddressOf(validator)),
   };
+}
+
+function consensusAddressOf({ consensusPubkey }: StakingValidatorMessage): string {
+  const { key: bytes } = keyWire.decode(consensusPubkey?.value ?? new Uint8Array());
+  return hexFromBytes(validatorAddress(createPublicKey({ type: "ed25519", bytes }))).toUpperCase();
 }
 
 function changed(

@@ -11,6 +11,8 @@ export interface Candidate {
   readonly isJailed: boolean;
   readonly isAdmitted: boolean;
   readonly isSigning: boolean;
+  /** Has its power from the genesis file, without stake: no other validator displaces it. */
+  readonly isFixed?: boolean;
 }
 
 export interface SilentPower {
@@ -35,12 +37,14 @@ function silentPower(candidates: readonly Candidate[], rules: PowerRules): Silen
   const powerOf = ({ tokens }: Candidate): bigint => tokens / rules.powerReduction;
   const sum = (some: readonly Candidate[]): bigint =>
     some.reduce((total, each) => total + powerOf(each), 0n);
-  const chosen = candidates
+  const staked = candidates
+    .filter(({ isFixed }) => isFixed !== true)
     .filter((each) => !each.isJailed && each.isAdmitted && powerOf(each) > 0n)
     // A tie for the last place is taken to go to the one that does not sign.
     .toSorted((a, b) => Number(a.isSigning) - Number(b.isSigning))
     .toSorted((a, b) => Number(powerOf(b) - powerOf(a)))
     .slice(0, rules.validatorsMax);
+  const chosen = [...candidates.filter(({ isFixed }) => isFixed === true), ...staked];
   const validators = chosen.filter(({ isSigning }) => !isSigning);
   return { silent: sum(validators), total: sum(chosen), validators };
 }
