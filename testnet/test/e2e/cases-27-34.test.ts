@@ -4,7 +4,7 @@ import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { RawSocket, type Frame } from "./raw-socket.ts";
-import { closeOf, RpcFixture } from "./rpc-fixture.ts";
+import { RpcFixture } from "./rpc-fixture.ts";
 
 const health = '{"jsonrpc":"2.0","id":1,"method":"health","params":{}}';
 
@@ -88,11 +88,12 @@ describe("what clients do to sockets", function () {
     while (answers.length < 50) await sleep(5);
     const refused = answers.filter((text) => text.includes("max_subscriptions_per_client 5"));
     assert.equal(refused.length, 45);
-    const closed = closeOf(socket);
     for (let id = 0; id < 10_000; id++) {
       socket.send(JSON.stringify({ jsonrpc: "2.0", id, method: "subscribe", params: {} }));
     }
-    assert.equal(await closed, 1008);
+    while (answers.length < 10_050) await sleep(5);
+    assert.equal(answers.filter((text) => text.includes('"error"')).length, 10_045);
+    socket.terminate();
   });
 
   it("case 27: messages of many clients that do not end cost the largest its connection", async () => {
