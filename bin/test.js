@@ -1,134 +1,132 @@
 /**
- * `npm test`: installs what is missing, then runs every check and every test that needs no
- * optional program. The closing line counts both.
+ * `npm test`, and with `--suite=NAME` the other suites of `suites.js`: installs what is missing, then
+ * runs the suite. Further arguments go to mocha. The closing line counts checks and tests.
  */
 import { spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
 import { delimiter, dirname } from "node:path";
+import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { install } from "./install.js";
 import { nodeBinary } from "./launch.js";
+import { checks, mocha, suites } from "./suites.js";
+
+/**
+ * @typedef {import("./suites.js").Job} Job
+ * @typedef {readonly [passed: number, failed: number, skipped: number]} Counts
+ * @typedef {(line: string) => void} Print
+ */
 
 const root = new URL("../", import.meta.url);
-
-/** @type {readonly (readonly [name: string, ...args: string[]])[]} */
-const checks = [
-  ["typescript/tsc", "-p", "."],
-  ["oxlint/oxlint", "--type-aware", "--deny-warnings", "."],
-  [
-    "prettier/prettier",
-    "--check",
-    "--cache",
-    "--cache-strategy",
-    "content",
-    // Whoever formats one file without a cache empties the usual place.
-    "--cache-location",
-    "node_modules/.cache/pyralog/prettier",
-    "--log-level",
-    "warn",
-    ".",
-  ],
-  ["knip/knip"],
-];
-/** These start networks, which wait more than they compute. */
-const networks = "testnet/test/{e2e,processes,tools}/**/*.test.ts";
-/** Of those, the ones that look at how long things take. */
-const timed = ["testnet/test/e2e/cluster.test.ts", "testnet/test/e2e/local-network.test.ts"];
-/**
- * Everything but what is held against an optional program (`npm run judge`), by how much of the
- * machine it may share: one file on each core, two networks at a time, one alone.
- */
-const suites = [
-  ["*/test/**/*.test.ts", ".ci/**/*.test.ts"]
-    .concat(["--ignore", "testnet/test/judge/**", "--ignore", networks])
-    .concat(["--parallel", "--jobs", String(availableParallelism())]),
-  [networks, "--parallel", "--jobs", "2"].concat(timed.flatMap((file) => ["--ignore", file])),
-  timed,
-];
 const countPattern = /^tests: (\d+) passed, (\d+) failed, (\d+) skipped$/;
 
 /** @type {Set<import("node:child_process").ChildProcess>} */
 const children = new Set();
-let stopped = false;
+let isStopped = false;
 for (const signal of /** @type {const} */ (["SIGINT", "SIGTERM", "SIGHUP"])) {
   process.on(signal, () => {
-    stopped = true;
+    isStopped = true;
     for (const child of children) child.kill(signal);
   });
 }
 
-const [, , ...given] = process.argv;
-if (install({ dev: true })) process.exitCode = await runAll(given.length > 0 ? [given] : suites);
-else process.exitCode = 1;
+process.exitCode = install({ dev: true }) ? await runLanes(lanesFrom(process.argv.slice(2))) : 1;
 
-/** @param {readonly (readonly string[])[]} runs each handed to mocha: which tests, and how */
-async function runAll(runs) {
-  const node = nodeBinary() ?? process.execPath;
-  /** @type {(readonly number[])[]} */
-  const counts = [];
-  for (const [name, ...rest] of checks) {
-    if (stopped) return 130;
-    process.stdout.write(`check: ${name.replace(/^.*\//, "")}\n`);
-    const { code } = await run(node, [binary(name), ...rest]);
-    if (code !== 0) process.stdout.write(`check: ${name.replace(/^.*\//, "")} failed\n`);
-    counts.push(code === 0 ? [1, 0, 0] : [0, 1, 0]);
-  }
-  let code = 0;
-  for (const args of runs) {
-    if (stopped) return 130;
-    const mocha = await run(node, [binary("mocha/mocha"), ...args]);
-    const [, ...counted] = (countPattern.exec(mocha.lastLine) ?? ["", 0, 1, 0]).map(Number);
-    counts.push(counted);
-    code ||= mocha.code;
-  }
-  return summary(counts) === 0 && code === 0 ? 0 : 1;
+/**
+ * @param {readonly string[]} args
+ * @returns {import("./suites.js").Lanes}
+ */
+function lanesFrom(args) {
+  const named = /^--suite=(.*)$/.exec(args[0] ?? "")?.[1];
+  const rest = args.slice(named === undefined ? 0 : 1);
+  const lanes = suites[named ?? "test"]?.();
+  if (lanes === undefined) throw new Error(`the suites are ${Object.keys(suites).join(", ")}`);
+  if (rest.length === 0) return lanes;
+  const first = lanes[0]?.[0] ?? mocha();
+  return [named === undefined ? [...checks, mocha(...rest)] : [[...first, ...rest]]];
 }
 
 /**
- * Prints the closing line.
- * @param {readonly (readonly number[])[]} counts passed, failed, skipped
- * @returns {number} how many failed
+ * A lane's output is held back until the lanes before it have ended, so that none is interleaved.
+ * @param {import("./suites.js").Lanes} lanes
+ * @returns {Promise<number>} the exit code
  */
-function summary(counts) {
-  const [passed = 0, failed = 0, skipped = 0] = [0, 1, 2].map((column) =>
+async function runLanes(lanes) {
+  let shown = 0;
+  const running = lanes.map((jobs, index) => {
+    /** @type {string[]} */
+    const held = [];
+    const done = runLane(jobs, (line) => (index === shown ? print(line) : void held.push(line)));
+    return { held, done };
+  });
+  /** @type {Counts[]} */
+  const counts = [];
+  for (const { held, done } of running) {
+    for (const line of held) print(line);
+    counts.push(...(await done));
+    shown++;
+  }
+  if (isStopped) return 130;
+  const [passed, failed, skipped] = [0, 1, 2].map((column) =>
     counts.reduce((sum, row) => sum + (row[column] ?? 0), 0),
   );
-  process.stdout.write(`tests: ${passed} passed, ${failed} failed, ${skipped} skipped\n`);
-  return failed;
+  print(`tests: ${passed} passed, ${failed} failed, ${skipped} skipped`);
+  return failed === 0 ? 0 : 1;
+}
+
+/**
+ * @param {readonly Job[]} jobs
+ * @param {Print} say
+ */
+async function runLane(jobs, say) {
+  /** @type {Counts[]} */
+  const counts = [];
+  for (const job of jobs) {
+    if (isStopped) break;
+    const name = job[0].replace(/^.*\//, "");
+    if (name !== "mocha") say(`check: ${name}`);
+    const { isClean, counted } = await run(job, say);
+    const [passed, failed, skipped] = counted ?? [isClean ? 1 : 0, 0, 0];
+    if (!isClean && failed === 0) say(`check: ${name} failed`);
+    counts.push([passed, isClean ? failed : Math.max(1, failed), skipped]);
+  }
+  return counts;
 }
 
 /**
  * Passes on what the program prints, but for a counting line.
- * @param {string} node
- * @param {readonly string[]} args
- * @returns {Promise<{ code: number, lastLine: string }>}
+ * @param {Job} job
+ * @param {Print} say
+ * @returns {Promise<{ isClean: boolean, counted: Counts | undefined }>}
  */
-function run(node, args) {
-  const child = spawn(node, args, {
+function run([program, ...args], say) {
+  const node = nodeBinary() ?? process.execPath;
+  const child = spawn(node, [binary(program), ...args], {
     cwd: fileURLToPath(root),
     env: environment(node),
-    stdio: ["ignore", "pipe", "inherit"],
+    stdio: ["ignore", "pipe", "pipe"],
   });
   children.add(child);
-  let lastLine = "";
-  let rest = "";
-  child.stdout.setEncoding("utf8");
-  child.stdout.on("data", (/** @type {string} */ text) => {
-    const lines = (rest + text).split("\n");
-    rest = lines.pop() ?? "";
-    for (const line of lines) {
-      if (line.trim() !== "") lastLine = line;
-      if (!countPattern.test(line)) process.stdout.write(`${line}\n`);
-    }
+  /** @type {Counts | undefined} */
+  let counted;
+  createInterface({ input: child.stderr }).on("line", say);
+  createInterface({ input: child.stdout }).on("line", (line) => {
+    const found = countPattern.exec(line);
+    if (found === null) say(line);
+    else counted = [Number(found[1]), Number(found[2]), Number(found[3])];
   });
   return new Promise((resolve) => {
     child.on("close", (code) => {
       children.delete(child);
-      if (rest !== "") process.stdout.write(`${rest}\n`);
-      resolve({ code: code ?? 1, lastLine });
+      const isCounted = counted !== undefined || program !== mocha()[0];
+      resolve({ isClean: code === 0 && isCounted, counted });
     });
   });
+}
+
+/** @type {Print} */
+function print(line) {
+  process.stdout.write(`${line}\n`);
 }
 
 /** @param {string} node */

@@ -5,6 +5,7 @@ import type { Disk } from "#ports";
 import { PortError } from "#ports";
 import { SignStore, StorageError } from "#storage";
 import { SimWorld } from "../../../testnet/src/simulator/ports/index.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
 const path = "priv_validator_state";
 const copyBytes = 2 * 1024 * 1024;
@@ -106,7 +107,7 @@ describe("the sign store", () => {
     await aStore(source, 4);
     const bytes = source.disk("node").contents(path) ?? new Uint8Array(0);
     for (let copy = 0; copy < 4; copy++) {
-      for (let bit = 0; bit < 30 * 8; bit += 7) {
+      for (let bit = 0; bit < 30 * 8; bit += sized({ short: 47, long: 7 })) {
         const rotten = bytes.slice();
         const index = copy * copyBytes + Math.floor(bit / 8);
         if (index >= rotten.length) continue;

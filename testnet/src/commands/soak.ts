@@ -13,6 +13,7 @@ import { soakFlood } from "./soak-flood.ts";
 import { soakFuzz } from "./soak-fuzz.ts";
 import { soakKills } from "./soak-kills.ts";
 import { soakLeaders } from "./soak-leaders.ts";
+import { soakLong } from "./soak-long.ts";
 import { soakPlanted } from "./soak-planted.ts";
 import { soakPowerCuts } from "./soak-powercut.ts";
 import { soakProperties } from "./soak-properties.ts";
@@ -47,6 +48,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["fuzz", soakFuzz],
   ["kills", soakKills],
   ["leaders", soakLeaders],
+  ["long", soakLong],
   ["planted", soakPlanted],
   ["powercut", soakPowerCuts],
   ["properties", soakProperties],

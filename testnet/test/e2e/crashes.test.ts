@@ -14,9 +14,10 @@ import {
 } from "@pyralog/testnet/scenarios";
 import { aHome, removeHome } from "./a-local-network.ts";
 import { portOf } from "./port-of.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
 const basePort = portOf(23_656);
-const crashes = 2;
+const crashes = sized({ short: 1, long: 2 });
 
 function say(line: string): void {
   process.stdout.write(`      ${line}\n`);
@@ -49,7 +50,7 @@ describe("four validators", function () {
     });
   });
 
-  for (const victim of [0, 1, 2, 3]) {
+  for (const victim of sized({ short: [0], long: [0, 1, 2, 3] })) {
     it(`go on without c${victim}n0 after kill -9, which comes back by itself and signs`, async () => {
       await crashOne(fleet, victim);
     });

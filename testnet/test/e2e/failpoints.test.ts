@@ -7,9 +7,11 @@ import { createPrng } from "@pyralog/chain/base";
 import { crashAtAll, failpointsAlone, Fleet } from "@pyralog/testnet/scenarios";
 import { aHome, removeHome } from "./a-local-network.ts";
 import { portOf } from "./port-of.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
 const basePort = portOf(22_656);
 const lanes = 2;
+const stride = sized({ short: 5, long: 1 });
 const settings = { "consensus.timeout_commit": "10ms", "consensus.timeout_propose": "1s" };
 /** Evidence may be about a few heights only, so that all before them may be pruned. */
 const genesisPatch = {
@@ -48,8 +50,8 @@ describe("a validator alone", function () {
     removeHome(home);
   });
 
-  it("repairs itself after death at each failpoint, and neither signs twice nor loses anything", async () => {
-    const failpoints = failpointsAlone();
+  it("repairs itself after death at failpoints, and neither signs twice nor loses anything", async () => {
+    const failpoints = failpointsAlone().filter((_, index) => index % stride === 0);
     const reports = await Promise.all(
       fleets.map((fleet, lane) =>
         crashAtAll(fleet, {

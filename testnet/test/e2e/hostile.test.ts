@@ -214,14 +214,17 @@ describe("a node that is ill-treated", function () {
       const [validator] = fleet.genesis.validators;
       assert.ok(validator !== undefined);
       const address = validatorAddress(validator.publicKey);
-      const from = await fleet.heightMax();
-      // One of these heights is the node's when it arrives; validators stand by their addresses.
-      for (let height = from; height < from + 20n; height++) {
-        for (const index of [0, 1]) {
-          stranger.send("consensus", forgedVote({ height, validator: { address, index } }));
+      // A vote for a step that is over is dropped unread, so votes are sent until one is in time.
+      await fleet.until("the node drops the forger", async () => {
+        const from = await fleet.heightMax();
+        for (let height = from; height < from + 3n; height++) {
+          // Validators are ordered by their addresses.
+          for (const index of [0, 1]) {
+            stranger.send("consensus", forgedVote({ height, validator: { address, index } }));
+          }
         }
-      }
-      await stranger.dropped();
+        return !stranger.isConnected;
+      });
       await stranger.leave();
     });
 

@@ -8,10 +8,11 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
 import { aReleasedHome, assertHoldsFirstRelease, pyralogd } from "./released-home.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
-const kills = 20;
+const kills = sized({ short: 6, long: 20 });
 /** Each start gets so many changes further than the one before: all of them are about a hundred. */
-const changesMore = 5;
+const changesMore = sized({ short: 19, long: 5 });
 /** Where nothing changes any more, the node runs. */
 const quietMs = 1_000;
 

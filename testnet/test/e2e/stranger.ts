@@ -42,6 +42,10 @@ export class Stranger {
     this.#peer = peer;
   }
 
+  get isConnected(): boolean {
+    return this.#isConnected;
+  }
+
   /** False when the node takes nothing from it at the moment. */
   send(channel: Channel, bytes: Uint8Array): boolean {
     return this.#wire.send({ peer: this.#peer, channel, bytes });

@@ -1,9 +1,14 @@
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { find, plantedBugs, readSeeds, seedsOf } from "./bugs.ts";
 import type { PlantedBug } from "./planted-bug.ts";
 import { planted, SourceCopy } from "./source-copy.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
+/** The short form finds every eighth bug, and checks that each of the others can be planted. */
+const sought = plantedBugs.filter((_, index) => index % sized({ short: 8, long: 1 }) === 0);
 const again = "npm run soak -- planted searches its seed again";
 
 describe("a bug planted in a copy of the sources", function () {
@@ -23,13 +28,13 @@ describe("a bug planted in a copy of the sources", function () {
   }
 
   it("is the only reason for what is found: the same seeds find nothing without it", async () => {
-    const jobs = plantedBugs.map(({ name, harness }) => ({ harness, seeds: [seedFor(name)] }));
+    const jobs = sought.map(({ name, harness }) => ({ harness, seeds: [seedFor(name)] }));
     const { findings, seedsRun } = await theCopy().probe(jobs);
     assert.deepEqual(
       findings,
-      plantedBugs.map(() => null),
+      sought.map(() => null),
     );
-    assert.equal(seedsRun, plantedBugs.length);
+    assert.equal(seedsRun, sought.length);
   });
 
   function seedFor(name: string): number {
@@ -38,7 +43,7 @@ describe("a bug planted in a copy of the sources", function () {
     return seed;
   }
 
-  for (const bug of plantedBugs) {
+  for (const bug of sought) {
     const { name, mistake, fires } = bug;
     it(`is found where it ${name}: ${mistake}`, async () => {
       const finding = await find(theCopy(), { bug, seeds: theSeedFirst(bug) });
@@ -52,6 +57,18 @@ describe("a bug planted in a copy of the sources", function () {
     const seed = seedFor(bug.name);
     return [seed, ...seedsOf(bug).filter((other) => other !== seed)];
   }
+
+  it("has its one place in the sources", () => {
+    for (const { name, edits } of plantedBugs) {
+      seedFor(name);
+      const sources = new Map<string, string>();
+      for (const edit of edits) {
+        const source =
+          sources.get(edit.file) ?? readFileSync(join(theCopy().folder, edit.file), "utf8");
+        sources.set(edit.file, planted(source, { ...edit, name }));
+      }
+    }
+  });
 
   it("is refused where its place in the sources is gone, or is not the only one", () => {
     const edit = { name: "x", file: "f.ts", find: "a + b", replace: "a - b" };

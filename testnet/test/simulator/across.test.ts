@@ -5,8 +5,9 @@ import {
   drawAcrossOptions,
   runAcrossSeed,
 } from "@pyralog/testnet/simulator";
+import { sized } from "../../../chain/test/sized.ts";
 
-const seeds = 200;
+const seeds = sized({ short: 20, long: 200 });
 const together = 20;
 
 describe("simulated clusters that a chain joins", function () {

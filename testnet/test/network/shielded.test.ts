@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { after, before, describe, it } from "mocha";
+import { before, describe, it } from "mocha";
 import { bigEndian, hexFromBytes } from "@pyralog/chain/base";
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import type { LocalNetwork } from "../e2e/a-local-network.ts";
+import { sharedNetwork } from "./shared-network.ts";
 
 const pyr = 10n ** 18n;
 const memo = "for the cake";
@@ -24,15 +25,10 @@ describe("private payments on a local network", function () {
   let home = "";
 
   before(async () => {
-    home = aHome();
-    network = await startLocalNetwork({ home, clusters: 1 });
+    network = await sharedNetwork();
+    home = network.home;
     mkdirSync(provingKeys, { recursive: true });
     symlinkSync(provingKeys, join(home, "proving-keys"));
-  });
-
-  after(async () => {
-    await network.stop();
-    removeHome(home);
   });
 
   /** What the wallet prints for programs. */
@@ -60,9 +56,9 @@ describe("private payments on a local network", function () {
     await seesNothing(hash, address);
 
     const password = ["--password-file", join(home, "dev-password")];
-    told("keys", "new", "dora", ...password);
-    told("shield", "withdraw", "1pyr", "--to", "dora", "--from", "bob");
-    assert.equal(worth("account", "balance", "dora"), pyr);
+    told("keys", "new", "erin", ...password);
+    told("shield", "withdraw", "1pyr", "--to", "erin", "--from", "bob");
+    assert.equal(worth("account", "balance", "erin"), pyr);
     assert.equal(notesOf("bob"), pyr - fee);
   });
 

@@ -5,14 +5,14 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { after, before, describe, it } from "mocha";
+import { before, describe, it } from "mocha";
 import { parseGenesis, type GenesisDocument } from "@pyralog/chain/types";
 import { checkMoney, supplyAtGenesis } from "@pyralog/testnet/scenarios";
 import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import type { LocalNetwork } from "../e2e/a-local-network.ts";
+import { sharedNetwork } from "./shared-network.ts";
 
 const pyr = 10n ** 18n;
-const funded = 1_000_000n * pyr;
 
 interface TxAnswer {
   readonly hash: string;
@@ -24,18 +24,13 @@ interface TxAnswer {
 }
 
 describe("npx pyralog on a local network", function () {
-  this.timeout(60_000);
+  this.timeout(180_000);
   let network: LocalNetwork;
   let home = "";
 
   before(async () => {
-    home = aHome();
-    network = await startLocalNetwork({ home, clusters: 2 });
-  });
-
-  after(async () => {
-    await network.stop();
-    removeHome(home);
+    network = await sharedNetwork();
+    home = network.home;
   });
 
   const balance = (who: string): bigint => {
@@ -46,6 +41,7 @@ describe("npx pyralog on a local network", function () {
   };
 
   it("sends PYR that is final within the next two blocks, and every balance is right", async () => {
+    const [aliceHad, bobHad] = [balance("alice"), balance("bob")];
     const payment = ["tx", "send", "bob", "1.5pyr", "--from", "alice", "--yes", "--json"];
     const sent = network.pyralog(...payment, "--wait", "pool");
     assert.equal(sent.status, 0, sent.stderr);
@@ -56,8 +52,8 @@ describe("npx pyralog on a local network", function () {
     assert.ok(isTxAnswer(answer));
     assert.equal(answer.code, 0);
     assert.ok(BigInt(answer.height) <= begun.height + 2n, "two blocks after the pool had it");
-    assert.equal(balance("bob"), funded + (3n * pyr) / 2n);
-    const fee = funded - (3n * pyr) / 2n - balance("alice");
+    assert.equal(balance("bob"), bobHad + (3n * pyr) / 2n);
+    const fee = aliceHad - (3n * pyr) / 2n - balance("alice");
     assert.ok(fee > 0n && fee < pyr / 1000n, `a fee of ${fee}apyr`);
     const supply = supplyAtGenesis(genesisIn(home), "apyr");
     for (const [name, index] of [
@@ -171,12 +167,16 @@ describe("npx pyralog on a local network", function () {
   };
 
   it("stores, reads and watches records of the first cluster", async () => {
-    data("put", "stock/apples", "12");
+    const first = BigInt(JSON.parse(data("put", "stock/apples", "12", "--json")).revision);
     data("put", "stock/pears", "5");
     assert.equal(data("get", "stock/apples"), "12\n");
     assert.equal(data("get", "stock/", "--prefix"), "stock/apples = 12\nstock/pears = 5\n");
     const record: unknown = JSON.parse(data("get", "stock/pears", "--json"));
-    const revisions = { createRevision: "3", modRevision: "3", version: "1" };
+    const revisions = {
+      createRevision: `${first + 1n}`,
+      modRevision: `${first + 1n}`,
+      version: "1",
+    };
     assert.deepEqual(record, { key: "stock/pears", value: "5", ...revisions });
 
     const bin = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));

@@ -10,15 +10,18 @@ import {
   setupSlashingExtension,
   setupStakingExtension,
   SigningStargateClient,
+  type DeliverTxResponse,
   type StdFee,
 } from "@cosmjs/stargate";
 import { connectComet } from "@cosmjs/tendermint-rpc";
 import { PubKey } from "cosmjs-types/cosmos/crypto/ed25519/keys";
 import { TextProposal } from "cosmjs-types/cosmos/gov/v1beta1/gov";
+import { MsgSubmitProposalResponse } from "cosmjs-types/cosmos/gov/v1beta1/tx";
 import { after, before, describe, it } from "mocha";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { aminoSigner, aPerson, aValidator } from "@pyralog/testnet/kit";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import type { LocalNetwork } from "../e2e/a-local-network.ts";
+import { sharedNetwork } from "./shared-network.ts";
 
 const unit = 10n ** 18n;
 const fee: StdFee = { amount: coins("1000000000000000", "apyr"), gas: "1000000" };
@@ -32,12 +35,10 @@ function amount(units: bigint): { denom: string; amount: string } {
 describe("CosmJS with stake on a local network", function () {
   this.timeout(120_000);
   let network: LocalNetwork;
-  let home = "";
   let client: SigningStargateClient;
 
   before(async () => {
-    home = aHome();
-    network = await startLocalNetwork({ home, clusters: 2 });
+    network = await sharedNetwork();
     const paid = network.testnet("faucet", own, "100pyr");
     assert.equal(paid.status, 0, paid.stderr);
     const options = { broadcastPollIntervalMs: 300 };
@@ -48,15 +49,14 @@ describe("CosmJS with stake on a local network", function () {
     );
   });
 
-  after(async () => {
+  after(() => {
     client.disconnect();
-    await network.stop();
-    removeHome(home);
   });
 
-  const does = async (typeUrl: string, value: object): Promise<void> => {
+  const does = async (typeUrl: string, value: object): Promise<DeliverTxResponse> => {
     const sent = await client.signAndBroadcast(own, [{ typeUrl, value }], fee);
     assert.deepEqual([sent.code, sent.rawLog], [0, ""], typeUrl);
+    return sent;
   };
 
   it("delegates, moves, takes back, earns, validates, proposes, deposits and votes", async () => {
@@ -93,14 +93,17 @@ describe("CosmJS with stake on a local network", function () {
       value: amount(1n),
     });
     const content = TextProposal.encode({ title: "Hear me", description: "A text" }).finish();
-    await does("/cosmos.gov.v1beta1.MsgSubmitProposal", {
+    const { msgResponses } = await does("/cosmos.gov.v1beta1.MsgSubmitProposal", {
       content: { typeUrl: TextProposal.typeUrl, value: content },
       initialDeposit: [amount(2n)],
       proposer: own,
     });
-    const deposit = { proposalId: 1n, depositor: own, amount: [amount(8n)] };
+    const { proposalId } = MsgSubmitProposalResponse.decode(
+      msgResponses[0]?.value ?? assert.fail(),
+    );
+    const deposit = { proposalId, depositor: own, amount: [amount(8n)] };
     await does("/cosmos.gov.v1beta1.MsgDeposit", deposit);
-    await does("/cosmos.gov.v1beta1.MsgVote", { proposalId: 1n, voter: own, option: 1 });
+    await does("/cosmos.gov.v1beta1.MsgVote", { proposalId, voter: own, option: 1 });
 
     const { delegationResponse } = await staking.delegation(own, first);
     assert.deepEqual(delegationResponse?.balance, amount(12n));
@@ -109,7 +112,7 @@ describe("CosmJS with stake on a local network", function () {
     assert.ok(rewards.some(({ reward }) => BigInt(reward[0]?.amount ?? 0) > unit));
     assert.ok((await slashing.signingInfos()).info.length >= 2);
     assert.ok((await mint.inflation()).toFloatApproximation() > 0);
-    assert.equal((await gov.tally(1)).tally.yes, `${18n * unit}`);
+    assert.equal((await gov.tally(`${proposalId}`)).tally.yes, `${18n * unit}`);
     comet.disconnect();
   });
 });

@@ -15,7 +15,8 @@ import {
 import { TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";
 import { after, before, describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import type { LocalNetwork } from "../e2e/a-local-network.ts";
+import { sharedNetwork } from "./shared-network.ts";
 
 const prng = createPrng(1);
 
@@ -33,9 +34,8 @@ function refusedWith(code: number, text: RegExp): (error: unknown) => boolean {
 }
 
 describe("CosmJS on a local network", function () {
-  this.timeout(60_000);
+  this.timeout(180_000);
   let network: LocalNetwork;
-  let home = "";
   let client: SigningStargateClient;
   let stranger: SigningStargateClient;
   let own = "";
@@ -43,8 +43,7 @@ describe("CosmJS on a local network", function () {
   let bob = "";
 
   before(async () => {
-    home = aHome();
-    network = await startLocalNetwork({ home, clusters: 2 });
+    network = await sharedNetwork();
     bob = network.ready.accounts.find(({ name }) => name === "bob")?.address ?? "";
     [client, own] = await signing();
     [stranger, strange] = await signing();
@@ -52,11 +51,9 @@ describe("CosmJS on a local network", function () {
     assert.equal(paid.status, 0, paid.stderr);
   });
 
-  after(async () => {
+  after(() => {
     client.disconnect();
     stranger.disconnect();
-    await network.stop();
-    removeHome(home);
   });
 
   const signing = async (): Promise<[SigningStargateClient, string]> => {

@@ -8,7 +8,8 @@ import { createPublicClient, createWalletClient, defineChain, http, parseAbi } f
 import { privateKeyToAccount } from "viem/accounts";
 import { bytesFromHex } from "@pyralog/chain/base";
 import { token } from "../../../node/test/ethereum/a-port.ts";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import type { LocalNetwork } from "../e2e/a-local-network.ts";
+import { sharedNetwork } from "./shared-network.ts";
 
 const receiver = `0x${"77".repeat(20)}` as const;
 const abi = parseAbi([
@@ -21,7 +22,6 @@ describe("Ethereum's tools on a local network", function () {
   this.timeout(240_000);
   const privateKey = `0x${"5a".repeat(32)}` as const;
   let network: LocalNetwork;
-  let home = "";
   let url = "";
   let provider: JsonRpcProvider;
   let signer: Wallet;
@@ -29,8 +29,7 @@ describe("Ethereum's tools on a local network", function () {
   let own = "";
 
   before(async () => {
-    home = aHome();
-    network = await startLocalNetwork({ home, clusters: 2 });
+    network = await sharedNetwork();
     url = network.ready.clusters[0]?.nodes[0]?.ethereum ?? "";
     provider = new JsonRpcProvider(url, undefined, { pollingInterval: 300 });
     signer = new Wallet(privateKey, provider);
@@ -44,11 +43,9 @@ describe("Ethereum's tools on a local network", function () {
     assert.equal(paid.status, 0, paid.stderr);
   });
 
-  after(async () => {
+  after(() => {
     provider.destroy();
     cosmos.disconnect();
-    await network.stop();
-    removeHome(home);
   });
 
   it("lets ethers deploy a token, pay with it, and find the events", async () => {

@@ -1,0 +1,24 @@
+/**
+ * The one local network on which the tests of this folder run, one after the other. They assume
+ * nothing about what others left on it, and they leave every node running.
+ */
+import { after } from "mocha";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
+
+/** Apart from the ports of the tests that run beside these. */
+const basePort = 19_656;
+
+let started: Promise<LocalNetwork> | undefined;
+
+/** Started by the first test that asks, and stopped after the last. */
+export function sharedNetwork(): Promise<LocalNetwork> {
+  started ??= startLocalNetwork({ home: aHome(), args: [`--base-port=${basePort}`] });
+  return started;
+}
+
+after(async () => {
+  const network = await started;
+  if (network === undefined) return;
+  await network.stop();
+  removeHome(network.home);
+});
