@@ -9,7 +9,7 @@ export interface Gap {
   readonly ids: readonly bigint[];
 }
 
-/** What the chain's state says about a gap. Prepared transactions that still wait are left out. */
+/** What the chain's state says about a gap. Outcomes that follow it are left out. */
 export interface Recalled {
   readonly outcomes: readonly etcd.ChainOutcome[];
   /** Prepared transactions of which the state has no record. Their outcome is unknown. */

@@ -19,7 +19,7 @@ const path = (method: string): string => `/pyralog.across.v1.Query/${method}`;
 
 /** A query that fails refuses the whole: nothing is concluded from it. */
 export async function recall(gap: Gap, source: Source): Promise<Result<Recalled, string>> {
-  const known = await outcomesOf(gap.ids, source.ask);
+  const known = await outcomesOf(gap, source.ask);
   if (known.kind === "refused") return known;
   // Waiting ones first: one that is committed meanwhile is then seen at least once.
   const waiting = await votedIn(gap, { ...source, state: outcome.waiting });
@@ -40,7 +40,7 @@ export async function askParams(ask: AskApplication): Promise<Result<acrossWires
 }
 
 async function outcomesOf(
-  ids: readonly bigint[],
+  { ids, through }: Gap,
   ask: AskApplication,
 ): Promise<Result<Pick<Recalled, "outcomes" | "forgotten">, string>> {
   const outcomes: etcd.ChainOutcome[] = [];
@@ -49,10 +49,14 @@ async function outcomesOf(
     const wires = queryWires.Transaction;
     const found = await ask({ path: path("Transaction"), wires, request: { id } });
     if (found.kind === "refused" && !isNotFound(found.error)) return found;
-    const state = found.kind === "ok" ? found.value.transaction.outcome : undefined;
-    if (state === outcome.committed) outcomes.push({ id, isCommitted: true });
-    else if (state === outcome.aborted) outcomes.push({ id, isCommitted: false });
-    else if (state !== outcome.waiting) forgotten.push(id);
+    if (found.kind === "refused") {
+      forgotten.push(id);
+      continue;
+    }
+    const { outcome: state, decidedHeight } = found.value.transaction;
+    // A later outcome comes with its block, in the chain's order.
+    if (state === outcome.waiting || decidedHeight > through) continue;
+    outcomes.push({ id, isCommitted: state === outcome.committed });
   }
   return ok({ outcomes, forgotten });
 }

@@ -14,14 +14,15 @@ const sourceOf = (across: AcrossChain) => ({
 });
 
 describe("what the chain's state says about heights without blocks", () => {
-  it("tells committed, aborted and waiting apart, and what the cluster voted for", async () => {
+  it("tells committed, aborted and still open apart, and what the cluster voted for", async () => {
     const across = new AcrossChain();
     across.submit();
     const after = across.height;
     for (let more = 0; more < 4; more++) across.submit();
     across.answers("op0", { id: 1n }, { id: 2n }, { id: 3n }, { id: 4n });
     across.answers("op1", { id: 1n }, { id: 2n, isYes: false, reason: "held" }, { id: 3n });
-    const gap = { after, through: across.height, ids: [1n, 2n, 5n] };
+    const gap = { after, through: across.height, ids: [1n, 2n, 4n, 5n] };
+    across.answers("op1", { id: 4n });
     assert.deepEqual(await recall(gap, sourceOf(across)), {
       kind: "ok",
       value: {
@@ -30,7 +31,7 @@ describe("what the chain's state says about heights without blocks", () => {
           { id: 2n, isCommitted: false },
         ],
         forgotten: [],
-        missed: [4n, 3n].map((id) => ({ id, account: alice.bytes })),
+        missed: [3n, 4n].map((id) => ({ id, account: alice.bytes })),
         isComplete: true,
       },
     });

@@ -99,9 +99,18 @@ export async function showOutcome(context: Context, text: string): Promise<void>
   if (!/^\d{1,19}$/.test(text)) throw usage(`"${text.slice(0, 40)}" is no transaction's number`);
   await context.chain();
   const [found, clusters] = await Promise.all([
-    fetchAcross(context.rpc, BigInt(text)),
+    fetchAcross(context.rpc, BigInt(text)).catch(explainUnknown),
     fetchClusters(context.rpc),
   ]);
   const names = new Map(clusters.map(({ operator, name }) => [operator, name]));
   context.output.answer(resultOf(found, names));
+}
+
+/** A record that the chain has dropped must not be taken for an abort. */
+function explainUnknown(error: unknown): never {
+  if (!(error instanceof ClientError) || !error.message.includes("code = NotFound")) throw error;
+  const message =
+    `${error.message}; it was never submitted, or the chain has dropped its record ` +
+    "(kept_heights): its outcome is unknown, and may have been a commit";
+  throw new ClientError({ code: error.code, message, facts: error.facts });
 }
