@@ -48,8 +48,10 @@ describe("a cluster's agent through restores, a rotation and an export", functio
 
   async function start(until: RegExp): Promise<void> {
     log = "";
-        node = spawn(process.execPath, [
-      bin, "start", `--home=${own}`,
+    node = spawn(process.execPath, [
+      bin,
+      "start",
+      `--home=${own}`,
       `--p2p.laddr=tcp://127.0.0.1:${place.p2p}`,
       `--rpc.laddr=tcp://${hostOf(place.rpc)}`,
       `--instrumentation.prometheus_listen_addr=tcp://${hostOf(place.metrics)}`,
