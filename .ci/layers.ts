@@ -5,7 +5,7 @@
 export const layers: readonly (readonly string[])[] = [
   ["chain/base"],
   ["chain/codec", "chain/crypto", "chain/query", "node/ports", "node/log"],
-  ["chain/merkle"],
+  ["chain/merkle", "grpc"],
   ["chain/types"],
   ["chain/abci", "chain/light"],
   ["chain/consensus", "chain/mempool", "chain/evidence", "node/raft", "node/obelisk"],

@@ -14,6 +14,7 @@ export const workspaces = [
   "circuits",
   "contracts",
   "governance",
+  "grpc",
   "node",
   "testnet",
   "wallet-cli",

@@ -3,15 +3,9 @@
  * codes and words, so that its clients work unchanged.
  */
 export { createEtcdServer, type EtcdServer, type EtcdServerOptions } from "./etcd-server.ts";
-export {
-  GrpcError,
-  type GrpcClientOptions,
-  type TlsFiles,
-  type TlsSettings,
-} from "./grpc/index.ts";
+export type { TlsFiles, TlsSettings } from "./grpc/index.ts";
 export { withMembers, type MemberClient } from "./member-client.ts";
 export { withPartitions, type PartitionClient } from "./partition-client.ts";
-export { signedIn } from "./sign-in.ts";
 export { etcdLimits } from "./limits.ts";
 export { EtcdError, type EtcdErrorCode } from "./outside/etcd-error.ts";
 export { createIdServer } from "./outside/id-server.ts";

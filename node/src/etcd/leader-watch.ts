@@ -2,9 +2,10 @@
  * Ends the streams that are no use without a leader, for clients that ask for it: cut off from the
  * others, this member would never tell them that another one knows more.
  */
+import { GrpcError } from "@pyralog/grpc";
 import { ClusterError } from "#cluster";
 import type { ClusterDoor } from "./cluster-door.ts";
-import { GrpcError, type GrpcCall } from "./grpc/index.ts";
+import type { GrpcCall } from "./grpc/index.ts";
 import { etcdLimits as limits } from "./limits.ts";
 
 export class LeaderWatch {

@@ -1,6 +1,6 @@
 /** Asks a cluster's data API who its members are, and changes that, as `etcdctl member` does. */
 import { etcd } from "@pyralog/chain/codec";
-import { GrpcClient, type GrpcClientOptions } from "./grpc/index.ts";
+import { GrpcClient, type GrpcClientOptions } from "@pyralog/grpc";
 
 const methods = {
   list: {

@@ -1,6 +1,6 @@
 /** Asks a cluster's data API for its partitions, and changes them. */
 import { etcd } from "@pyralog/chain/codec";
-import { GrpcClient, type GrpcClientOptions } from "./grpc/index.ts";
+import { GrpcClient, type GrpcClientOptions } from "@pyralog/grpc";
 
 const methods = {
   list: {

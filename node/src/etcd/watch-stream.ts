@@ -4,10 +4,11 @@
  */
 import { once } from "node:events";
 import { etcd } from "@pyralog/chain/codec";
+import { textWithStatus } from "@pyralog/grpc";
 import { checkWatchRequest, ClusterError, type Watcher } from "#cluster";
 import type { ClusterDoor } from "./cluster-door.ts";
 import { fragmentsOf } from "./fragments.ts";
-import { textWithStatus, type StreamCall } from "./grpc/index.ts";
+import type { StreamCall } from "./grpc/index.ts";
 import { etcdLimits as limits } from "./limits.ts";
 
 interface Watch {

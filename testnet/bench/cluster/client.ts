@@ -1,6 +1,7 @@
-/** A cheap client of gRPC: frames are encoded before, and answers are read as far as they must be. */
+/** A load generator: requests are framed in advance, and answers are read only as far as needed. */
 import { connect, type ClientHttp2Session, type ClientHttp2Stream } from "node:http2";
 import { setTimeout as sleep } from "node:timers/promises";
+import { MessageReader } from "@pyralog/grpc";
 
 export interface Calls {
   readonly path: string;
@@ -16,16 +17,6 @@ const attemptsMax = 20;
 const pauseMs = 250;
 /** Status of gRPC. */
 const unavailable = "14";
-const lengthAt = 1;
-const headerBytes = 5;
-
-/** A message as gRPC sends it. */
-export function framed(message: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(headerBytes + message.length);
-  new DataView(frame.buffer).setUint32(lengthAt, message.length);
-  frame.set(message, headerBytes);
-  return frame;
-}
 
 export class Client {
   /** One for each node, which take turns. */
@@ -88,14 +79,9 @@ export class Client {
 
 /** @yields the messages that come in a stream, for as long as somebody asks */
 export async function* messagesOf(stream: ClientHttp2Stream): AsyncGenerator<Uint8Array> {
-  let bytes = Buffer.alloc(0);
+  const reader = new MessageReader(Infinity);
   for await (const chunk of stream.iterator({ destroyOnReturn: false })) {
-    bytes = Buffer.concat([bytes, chunk]);
-    while (bytes.length >= headerBytes) {
-      const end = headerBytes + bytes.readUInt32BE(lengthAt);
-      if (bytes.length < end) break;
-      yield new Uint8Array(bytes.subarray(headerBytes, end));
-      bytes = bytes.subarray(end);
-    }
+    reader.push(chunk);
+    for (let bytes = reader.take(); bytes !== undefined; bytes = reader.take()) yield bytes;
   }
 }

@@ -3,7 +3,8 @@ import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { framed, messagesOf, type Client } from "./client.ts";
+import { framed } from "@pyralog/grpc";
+import { messagesOf, type Client } from "./client.ts";
 
 export interface Load {
   /** Operations of one measured round. */

@@ -8,9 +8,10 @@ import { fileURLToPath } from "node:url";
 import { Etcd3, type IOptions } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { etcd as api } from "@pyralog/chain/codec";
+import { framed } from "@pyralog/grpc";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
 import { itServesKeys, itServesUsers } from "./etcd3-cases.ts";
-import { endOf, framed, GrpcClient } from "./grpc-client.ts";
+import { endOf, RawGrpc } from "./raw-grpc.ts";
 
 const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const waitMsMax = 90_000;
@@ -108,7 +109,7 @@ describe("a cluster of three machines", function () {
   it("takes a bulk stream at any machine, and what is sent again once", async () => {
     const each = 300;
     for (const [index, { etcd }] of (network.ready.clusters[0]?.nodes ?? []).entries()) {
-      const grpc = new GrpcClient(`http://${etcd}`);
+      const grpc = new RawGrpc(`http://${etcd}`);
       const stream = grpc.open("/pyralog.cluster.v1.Bulk/Ingest");
       const ended = endOf(stream);
       const sequences = Array.from({ length: (index + 1) * each }, (_, at) => BigInt(at + 1));

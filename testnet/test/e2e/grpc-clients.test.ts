@@ -6,9 +6,10 @@ import { gzipSync } from "node:zlib";
 import * as grpc from "@grpc/grpc-js";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
+import { framed } from "@pyralog/grpc";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { aDataPort, watchesAre, type DataPort } from "./a-data-port.ts";
-import { endOf, framed, GrpcClient } from "./grpc-client.ts";
+import { endOf, RawGrpc } from "./raw-grpc.ts";
 
 const key = bytesFromText("key");
 const mebibyte = 1024 * 1024;
@@ -89,8 +90,8 @@ describe("the data port, for gRPC clients", function () {
     return client;
   }
 
-  function aRawClient(): GrpcClient {
-    const client = new GrpcClient(`http://127.0.0.1:${server.port}`);
+  function aRawClient(): RawGrpc {
+    const client = new RawGrpc(`http://127.0.0.1:${server.port}`);
     clients.push(client);
     return client;
   }
@@ -210,7 +211,7 @@ describe("the data port, for gRPC clients", function () {
       requestRange,
     }));
     const request = framed(etcd.txnRequestWire.encode({ compare: [], success, failure: [] }));
-    const read = (): ReturnType<GrpcClient["open"]> =>
+    const read = (): ReturnType<RawGrpc["open"]> =>
       client.open("/etcdserverpb.KV/Txn").end(request);
     const unread = [read(), read()];
     await Promise.all(unread.map((stream) => once(stream, "response")));

@@ -2,10 +2,11 @@
 import assert from "node:assert/strict";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { framed } from "@pyralog/grpc";
 import { createEtcdServer, type EtcdServer, type TlsSettings } from "@pyralog/node/etcd";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { LoneCluster } from "../kit/lone-cluster.ts";
-import { endOf, framed, GrpcClient } from "./grpc-client.ts";
+import { endOf, RawGrpc } from "./raw-grpc.ts";
 import {
   authority,
   clientCertificate,
@@ -22,7 +23,7 @@ const mebibyte = 1024 * 1024;
 describe("the data API's listener", () => {
   let backend: LoneCluster;
   let server: EtcdServer;
-  let client: GrpcClient;
+  let client: RawGrpc;
 
   async function listen(tls?: TlsSettings): Promise<void> {
     const log = { write: () => undefined };
@@ -34,7 +35,7 @@ describe("the data API's listener", () => {
   beforeEach(async () => {
     backend = new LoneCluster();
     await listen();
-    client = new GrpcClient(`http://127.0.0.1:${server.address.port}`);
+    client = new RawGrpc(`http://127.0.0.1:${server.address.port}`);
   });
 
   afterEach(async () => {
@@ -115,7 +116,7 @@ describe("the data API's listener", () => {
     const puts = [{ key, value: new Uint8Array(mebibyte), lease: 0n }];
     const batch = framed(etcd.bulkBatchWire.encode({ client: 1n, sequence: 1n, puts }));
     client.close();
-    client = new GrpcClient(`http://127.0.0.1:${server.address.port}`, { maxSessionMemory: 1024 });
+    client = new RawGrpc(`http://127.0.0.1:${server.address.port}`, { maxSessionMemory: 1024 });
     const ends = Array.from({ length: 6 }, () => {
       const stream = client.open(ingest);
       for (let count = 0; count < 20; count++) stream.write(batch);
@@ -166,7 +167,7 @@ describe("the data API's listener", () => {
       await enableFor(backend, "mia");
       const url = `https://127.0.0.1:${server.address.port}`;
       const own = { ca: authority, cert: clientCertificate, key: clientKey };
-      const mia = new GrpcClient(url, own);
+      const mia = new RawGrpc(url, own);
       const wire = etcd.putRequestWire;
       assert.equal((await mia.call(put, { wire, request: { key } })).status, 0);
       const other = { key: bytesFromText("other") };
@@ -178,7 +179,7 @@ describe("the data API's listener", () => {
       await server.close();
       await listen(tls);
       const url = `https://127.0.0.1:${server.address.port}`;
-      const stranger = new GrpcClient(url, { ca: authority });
+      const stranger = new RawGrpc(url, { ca: authority });
       const wire = etcd.putRequestWire;
       const ended = await stranger.call(put, { wire, request: { key } });
       assert.deepEqual([ended.httpStatus, ended.status], [0, undefined]);

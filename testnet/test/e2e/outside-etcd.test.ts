@@ -8,6 +8,7 @@ import { mock } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { framed } from "@pyralog/grpc";
 import {
   createEtcdServer,
   createIdServer,
@@ -17,7 +18,7 @@ import {
 import { systemClock } from "@pyralog/node/io";
 import { afterEach, describe, it } from "mocha";
 import { LoneCluster } from "../kit/lone-cluster.ts";
-import { framed, GrpcClient } from "./grpc-client.ts";
+import { RawGrpc } from "./raw-grpc.ts";
 import {
   authority,
   clientCertificate,
@@ -276,7 +277,7 @@ describe("an etcd that runs elsewhere", () => {
     const log = { write: () => undefined };
     const server = createIdServer({ ids, host: "127.0.0.1", port: 0, log });
     await server.listen();
-    const client = new GrpcClient(`http://127.0.0.1:${server.address.port}`);
+    const client = new RawGrpc(`http://127.0.0.1:${server.address.port}`);
     closing.push(
       () => server.close(),
       () => client.close(),
@@ -311,7 +312,7 @@ async function requireUsers(
   port: number,
   { name, password }: { readonly name: string; readonly password: string },
 ): Promise<void> {
-  const client = new GrpcClient(`http://127.0.0.1:${port}`);
+  const client = new RawGrpc(`http://127.0.0.1:${port}`);
   const ask = async <Request>(
     method: string,
     asked: Parameters<typeof client.call<Request>>[1],

@@ -21,7 +21,16 @@ import { fileURLToPath } from "node:url";
 import type { PlantedBug, ProbeAnswer, ProbeJob } from "./planted-bug.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const packages = ["chain", "governance", "circuits", "contracts", "node", "wallet-cli", "testnet"];
+const packages = [
+  "chain",
+  "governance",
+  "circuits",
+  "contracts",
+  "grpc",
+  "node",
+  "wallet-cli",
+  "testnet",
+];
 const copied = ["package.json", "src", "test", "keys"];
 /** Tests that no bug needs, with what they compare against. */
 const left = new Set(["e2e", "judge", "vectors"]);

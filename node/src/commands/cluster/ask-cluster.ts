@@ -1,6 +1,7 @@
 /** Reaches the data API that the node of a home serves, and says what to do where that fails. */
 import { readFileSync } from "node:fs";
 import { textFromFile } from "@pyralog/chain/base";
+import { GrpcError, signedIn, type GrpcClientOptions } from "@pyralog/grpc";
 import {
   loadConfig,
   requireNodeHome,
@@ -8,7 +9,6 @@ import {
   textFromTcpAddress,
   type Config,
 } from "#config";
-import { GrpcError, signedIn, type GrpcClientOptions } from "#etcd";
 import { CommandError } from "../command-error.ts";
 import { clientTls, type TlsFlags } from "./client-tls.ts";
 import { refuseOutside } from "./refuse-outside.ts";

@@ -2,8 +2,9 @@
  * What etcd serves on its client port besides gRPC: the v3 API as JSON, its version, health probes
  * and metrics. A JSON request runs the same method as a gRPC one, under the same limits.
  */
+import { statusCode } from "@pyralog/grpc";
 import type { ClusterDoor } from "../cluster-door.ts";
-import { statusCode, timeoutMsFrom, type Calls, type HttpExchange } from "../grpc/index.ts";
+import { timeoutMsFrom, type Calls, type HttpExchange } from "../grpc/index.ts";
 import { versions } from "../services/maintenance.ts";
 import { browserRefusal, type HostRules } from "./browser-guard.ts";
 import { JsonTransport } from "./json-transport.ts";

@@ -1,7 +1,8 @@
 /** Cuts a request body into JSON objects as its bytes arrive, and gives each as protobuf. */
 import { concatBytes } from "@pyralog/chain/base";
 import type { Message } from "@pyralog/chain/codec";
-import { tooLarge, type Decoder } from "../grpc/index.ts";
+import { tooLarge } from "@pyralog/grpc";
+import type { Decoder } from "../grpc/index.ts";
 import { etcdLimits } from "../limits.ts";
 import { invalidRequest, messageFromJson } from "./message-from-json.ts";
 

@@ -1,13 +1,8 @@
 /** One call as etcd's gateway carries it: JSON in, and JSON or lines of JSON out. */
 import type { Readable, Writable } from "node:stream";
 import { setImmediate } from "node:timers/promises";
-import {
-  statusCode,
-  type HttpExchange,
-  type Method,
-  type Status,
-  type Transport,
-} from "../grpc/index.ts";
+import { statusCode, type Status } from "@pyralog/grpc";
+import type { HttpExchange, Method, Transport } from "../grpc/index.ts";
 import { JsonDecoder } from "./json-decoder.ts";
 import { jsonFromMessage } from "./json-from-message.ts";
 import { errorReply, jsonHeaders, sendReply, type Reply } from "./reply.ts";

@@ -4,7 +4,7 @@
  */
 import { assert } from "@pyralog/chain/base";
 import type { Message } from "@pyralog/chain/codec";
-import { GrpcError, statusCode } from "../grpc/index.ts";
+import { GrpcError, statusCode } from "@pyralog/grpc";
 import { jsonFieldsOf, type JsonField } from "./json-fields.ts";
 
 /** A JSON number as it was written: lease ids have more digits than a double keeps. */

@@ -1,6 +1,7 @@
 /** `/metrics` in Prometheus' text format: those of etcd's metrics that mean the same here. */
+import { statusName } from "@pyralog/grpc";
 import type { ClusterDoor } from "../cluster-door.ts";
-import { statusName, type Calls } from "../grpc/index.ts";
+import type { Calls } from "../grpc/index.ts";
 import { versions } from "../services/maintenance.ts";
 import type { Reply } from "./reply.ts";
 

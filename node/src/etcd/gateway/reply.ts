@@ -1,5 +1,6 @@
 /** HTTP responses that are sent at once, and how a gRPC status appears in one. */
-import { statusCode, type HttpExchange, type Status } from "../grpc/index.ts";
+import { statusCode, type Status } from "@pyralog/grpc";
+import type { HttpExchange } from "../grpc/index.ts";
 
 export interface Reply {
   readonly status: number;

@@ -2,10 +2,10 @@
  * One call: the client's messages one after another, responses as fast as the client reads them,
  * and a status at its end. Neither side makes the other hold more than the limits allow.
  */
+import { GrpcError, okStatus, tooManyRequests, type Status } from "@pyralog/grpc";
 import type { Budget } from "./budget.ts";
 import { Inbox } from "./inbox.ts";
 import { grpcLimits as limits } from "./limits.ts";
-import { GrpcError, okStatus, tooManyRequests, type Status } from "./status.ts";
 import type { Transport } from "./transport.ts";
 
 export interface CallOptions {

@@ -1,10 +1,10 @@
 /** Runs the calls of one listener, whatever their transport, within limits that they all share. */
+import { GrpcError, okStatus, statusCode, tooManyRequests, type Status } from "@pyralog/grpc";
 import type { Log } from "#ports";
 import { Budget } from "./budget.ts";
 import { GrpcCall } from "./call.ts";
 import { grpcLimits as limits } from "./limits.ts";
 import type { Method, Methods } from "./method.ts";
-import { GrpcError, okStatus, statusCode, tooManyRequests, type Status } from "./status.ts";
 import { timeoutMsFrom } from "./timeout.ts";
 import type { Transport } from "./transport.ts";
 

@@ -7,8 +7,14 @@ import {
 } from "node:http2";
 import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
-import { framed, MessageReader, prefixOf } from "./message-reader.ts";
-import { encodeStatusMessage, statusCode, type Status } from "./status.ts";
+import {
+  encodeStatusMessage,
+  framed,
+  MessageReader,
+  prefixOf,
+  statusCode,
+  type Status,
+} from "@pyralog/grpc";
 import { timeoutMsFrom } from "./timeout.ts";
 import { pieceBytes, type Transport } from "./transport.ts";
 

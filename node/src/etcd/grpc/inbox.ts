@@ -2,9 +2,9 @@
  * The requests of one call. A message is decoded only when the method asks for it, and a client
  * that is ahead of the method is slowed down by flow control.
  */
+import { GrpcError, tooManyRequests } from "@pyralog/grpc";
 import type { Budget } from "./budget.ts";
 import { grpcLimits as limits } from "./limits.ts";
-import { GrpcError, tooManyRequests } from "./status.ts";
 import type { Transport } from "./transport.ts";
 
 export interface InboxOptions {

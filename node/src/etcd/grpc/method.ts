@@ -1,8 +1,8 @@
 /** What a server offers: methods by their paths, each with the messages that it takes and gives. */
 import type { Message } from "@pyralog/chain/codec";
 import { CodecError } from "@pyralog/chain/codec";
+import { GrpcError } from "@pyralog/grpc";
 import type { GrpcCall } from "./call.ts";
-import { GrpcError } from "./status.ts";
 
 /** What a unary method may know of its call. */
 export type Caller = Pick<GrpcCall, "header" | "commonName" | "requestBytes" | "signal">;

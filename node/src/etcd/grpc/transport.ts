@@ -1,6 +1,6 @@
 /** How the messages of one call travel: as gRPC over HTTP/2, or as JSON over HTTP. */
 import type { Readable, Writable } from "node:stream";
-import type { Status } from "./status.ts";
+import type { Status } from "@pyralog/grpc";
 
 /** Cuts a request body into protobuf messages. */
 export interface Decoder {

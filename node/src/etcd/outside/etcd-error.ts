@@ -1,6 +1,6 @@
 /** What keeps a node from an etcd that runs elsewhere, in words that say where and what to do. */
 import { ChainError } from "@pyralog/chain/base";
-import { type GrpcError, statusCode } from "../grpc/index.ts";
+import { statusCode, type GrpcError } from "@pyralog/grpc";
 
 /**
  * - `ETCD_UNREACHABLE`: nothing answers but learners and members without a leader; it may pass.

@@ -1,7 +1,8 @@
 /** The one service of a cluster that an outside etcd does not have: `pyralog.cluster.v1.Ids`. */
+import { statusCode, type Status } from "@pyralog/grpc";
 import { ClusterError, type ClusterBackend } from "#cluster";
 import type { Log } from "#ports";
-import { GrpcServer, statusCode, type Status, type TlsSettings } from "../grpc/index.ts";
+import { GrpcServer, type TlsSettings } from "../grpc/index.ts";
 import { etcdLimits } from "../limits.ts";
 import { healthMethods } from "../services/health.ts";
 import { idMethods } from "../services/ids.ts";

@@ -4,8 +4,8 @@
  */
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import type { GrpcMethod } from "@pyralog/grpc";
 import type { Clock, Log, Timers } from "#ports";
-import type { GrpcMethod } from "../grpc/index.ts";
 import { etcdLimits } from "../limits.ts";
 import { EtcdError } from "./etcd-error.ts";
 import { OutsideEtcd, type OutsideEtcdOptions } from "./outside-etcd.ts";

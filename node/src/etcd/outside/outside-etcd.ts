@@ -4,10 +4,9 @@
  * that it must do no harm twice.
  */
 import { ok, refused, type Result } from "@pyralog/chain/base";
+import { GrpcClient, GrpcError, signedIn, type GrpcMethod } from "@pyralog/grpc";
 import type { Clock, Timers } from "#ports";
-import { GrpcClient, GrpcError, type GrpcMethod } from "../grpc/index.ts";
 import { etcdLimits } from "../limits.ts";
-import { signedIn } from "../sign-in.ts";
 import { etcdErrorFrom, worstOf, type EtcdError } from "./etcd-error.ts";
 
 export interface OutsideEtcdOptions {

@@ -4,10 +4,10 @@
  */
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import type { GrpcMethod } from "@pyralog/grpc";
 import { ClusterError } from "#cluster";
 import type { Reservations } from "#drivers";
 import { nextEpoch, reserve, type IdRange } from "#obelisk";
-import type { GrpcMethod } from "../grpc/index.ts";
 import { etcdLimits } from "../limits.ts";
 import { EtcdError } from "./etcd-error.ts";
 import type { OutsideEtcd } from "./outside-etcd.ts";

@@ -1,9 +1,10 @@
 /** v3electionpb.Election: who of several leads, and what it proclaims. */
 import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
 import { assert, equalBytes } from "@pyralog/chain/base";
+import { GrpcError } from "@pyralog/grpc";
 import { ClusterError } from "#cluster";
 import type { ClusterDoor } from "../cluster-door.ts";
-import { GrpcError, streaming, unary, type Caller, type Methods } from "../grpc/index.ts";
+import { streaming, unary, type Caller, type Methods } from "../grpc/index.ts";
 import { changed, createdAt, giveUpTurn, keyOfTurn, keysUnder, takeTurn } from "../turns.ts";
 
 const header = optional(1, etcd.responseHeaderWire);

@@ -1,6 +1,7 @@
 /** grpc.health.v1.Health, by which proxies and orchestrators ask whether to send clients here. */
 import { enumeration, message, string } from "@pyralog/chain/codec";
-import { GrpcError, statusCode, streaming, unary, type Methods } from "../grpc/index.ts";
+import { GrpcError, statusCode } from "@pyralog/grpc";
+import { streaming, unary, type Methods } from "../grpc/index.ts";
 
 const requestWire = message("grpc.health.v1.HealthCheckRequest", { service: string(1) });
 const responseWire = message("grpc.health.v1.HealthCheckResponse", { status: enumeration(1) });

@@ -1,8 +1,9 @@
 /** v3lockpb.Lock: locks that the server waits for, for clients that are simple. */
 import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
+import { GrpcError } from "@pyralog/grpc";
 import { checkDeleteRangeRequest } from "#cluster";
 import { refuse, type ClusterDoor } from "../cluster-door.ts";
-import { GrpcError, unary, type Methods } from "../grpc/index.ts";
+import { unary, type Methods } from "../grpc/index.ts";
 import { keyOfTurn, takeTurn } from "../turns.ts";
 
 const header = optional(1, etcd.responseHeaderWire);

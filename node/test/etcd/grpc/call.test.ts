@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { PassThrough } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { describe, it } from "mocha";
+import { framed, MessageReader } from "@pyralog/grpc";
 import { Budget } from "../../../src/etcd/grpc/budget.ts";
 import { GrpcCall } from "../../../src/etcd/grpc/call.ts";
 import { connectionsMaxFor } from "../../../src/etcd/grpc/listener.ts";
-import { framed, MessageReader } from "../../../src/etcd/grpc/message-reader.ts";
 
 const large = new Uint8Array(100_000);
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { encodeStatusMessage } from "../../../src/etcd/grpc/status.ts";
+import { encodeStatusMessage } from "@pyralog/grpc";
 import { timeoutMsFrom } from "../../../src/etcd/grpc/timeout.ts";
 
 describe("gRPC's headers", () => {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { Prng } from "@pyralog/chain/base";
+import type { GrpcMethod } from "@pyralog/grpc";
 import { LoneCluster } from "../../../../testnet/test/kit/lone-cluster.ts";
 import { ClusterDoor } from "../../../src/etcd/cluster-door.ts";
-import type { GrpcMethod } from "../../../src/etcd/grpc/index.ts";
 import { keyValueMethods } from "../../../src/etcd/services/key-value.ts";
 
 /** An etcd in memory whose answers take their time, get lost, and are asked for again. */

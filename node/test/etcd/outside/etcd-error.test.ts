@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { GrpcError, statusCode } from "../../../src/etcd/grpc/index.ts";
+import { GrpcError, statusCode } from "@pyralog/grpc";
 import {
   etcdErrorFrom,
   worstOf,

@@ -1,8 +1,8 @@
 /** Turns a user's password into the token that calls of that user carry. */
 import { etcd } from "@pyralog/chain/codec";
-import { GrpcClient, type GrpcClientOptions } from "./grpc/index.ts";
+import { GrpcClient, type GrpcClientOptions } from "./grpc-client.ts";
 
-const authenticate = {
+export const authenticate = {
   path: "/etcdserverpb.Auth/Authenticate",
   request: etcd.authenticateRequestWire,
   response: etcd.authenticateResponseWire,

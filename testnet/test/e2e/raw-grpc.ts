@@ -1,4 +1,4 @@
-/** gRPC by hand, for what a good client never does. */
+/** Raw HTTP/2 streams to a gRPC server, for requests that no client would make. */
 import {
   connect,
   type ClientHttp2Session,
@@ -6,6 +6,7 @@ import {
   type IncomingHttpHeaders,
 } from "node:http2";
 import type { Message } from "@pyralog/chain/codec";
+import { framed } from "@pyralog/grpc";
 
 export interface Ended {
   readonly httpStatus: number;
@@ -15,14 +16,7 @@ export interface Ended {
   readonly messages: readonly Uint8Array[];
 }
 
-export function framed(message: Uint8Array): Uint8Array {
-  const frame = new Uint8Array(5 + message.length);
-  new DataView(frame.buffer).setUint32(1, message.length);
-  frame.set(message, 5);
-  return frame;
-}
-
-export class GrpcClient {
+export class RawGrpc {
   readonly session: ClientHttp2Session;
 
   constructor(url: string, options: Parameters<typeof connect>[1] = {}) {

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { concatBytes } from "@pyralog/chain/base";
 import { describe, it } from "mocha";
-import { framed, MessageReader } from "../../../src/etcd/grpc/message-reader.ts";
-import { GrpcError } from "../../../src/etcd/grpc/status.ts";
+import { framed, MessageReader } from "../src/message-reader.ts";
+import { GrpcError } from "../src/status.ts";
 
 function takeAll(reader: MessageReader): readonly Uint8Array[] {
   const taken: Uint8Array[] = [];
