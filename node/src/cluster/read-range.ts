@@ -32,6 +32,7 @@ export interface Selection {
 
 /** A sorted read with a limit drops the losers whenever it has gathered so many more. */
 const surplusMax = 256;
+const rankBytes = 6;
 
 /** Whether the revision can be read; zero and below mean the present one. */
 export function checkRevision(
@@ -162,7 +163,14 @@ function rankOf(
   if (sortTarget === version) return { row, number: versionOf(versions, found), value };
   if (sortTarget === create) return { row, number: createRevisionOf(versions, found), value };
   if (sortTarget === mod) return { row, number: versions.revisionOf(row), value };
-  return { row, number: 0, value: recordOf(versions, found).value };
+  return rankOfValue(row, recordOf(versions, found).value);
+}
+
+/** The first bytes as a number decide most comparisons. */
+function rankOfValue(row: number, value: Uint8Array): Ranked {
+  let number = 0;
+  for (let at = 0; at < rankBytes; at++) number = 256 * number + (value[at] ?? 0);
+  return { row, number, value };
 }
 
 /** @yields the versions that the read sees and its filters pass, a batch of keys at a time */
@@ -173,10 +181,13 @@ function* matches(
   const { request, range, before } = read;
   const hasFilter = isFiltered(request);
   for (const batch of versions.batches(range, isReversed)) {
-    const all = batch.map((history) => ({ history, row: history.rowBefore(before) }));
-    yield all.filter(
-      (found) => found.row !== noRow && (!hasFilter || passes(versions, { found, request })),
-    );
+    const passed: Found[] = [];
+    for (const history of batch) {
+      const found = { history, row: history.rowBefore(before) };
+      if (found.row === noRow) continue;
+      if (!hasFilter || passes(versions, { found, request })) passed.push(found);
+    }
+    yield passed;
   }
 }
 

@@ -10,6 +10,7 @@ import { Numbered } from "./numbered.ts";
 import { placeFromVersionKey, versionKey } from "./table-keys.ts";
 import {
   headerBytes,
+  keyValueAt,
   recordAt,
   recordBytesMax,
   recordsIn,
@@ -30,9 +31,13 @@ interface VersionBlock extends Place {
   count: number;
   /** Until the engine has them. */
   bytes: Uint8Array | undefined;
+  /** As the engine has them, while the block is in the cache. */
+  cached: Uint8Array | undefined;
+  /** Whether it has lost versions since it was added or loaded, so that the others have moved. */
+  isShrunk: boolean;
 }
 
-type Placed = Place & { readonly block: number };
+type Placed = Place & { readonly block: number; readonly offset: number };
 
 /** A read takes a whole block from the engine. What is larger has a block for itself. */
 const blockBytes = 4096;
@@ -45,7 +50,7 @@ const slabBytes = 256 * 1024;
  */
 const shrunkBytes = 1024;
 /** Blocks lie in the order of writes, so a range of keys meets each of them again and again. */
-const cacheBytesMax = 64 * 1024 * 1024;
+const cacheBytesMax = 256 * 1024 * 1024;
 /** What a cached block takes besides its bytes. */
 const cacheEntryBytes = 256;
 
@@ -59,7 +64,7 @@ export class VersionBlocks {
   #open: VersionBlock | undefined;
   #openAt = 0;
   /** Blocks that were read from the engine, the oldest first. */
-  readonly #cache = new Map<VersionBlock, Uint8Array>();
+  readonly #cache = new Set<VersionBlock>();
   #cacheBytes = 0;
 
   constructor(committed: CommittedValues) {
@@ -67,13 +72,18 @@ export class VersionBlocks {
   }
 
   /** Takes a copy of what a version wrote; they come in their order. */
-  add(written: Written): { readonly block: number; readonly length: number } {
+  add(written: Written): {
+    readonly block: number;
+    readonly offset: number;
+    readonly length: number;
+  } {
     const block = this.#blockFor(written);
     const slab = this.#slab;
     const start = slab.used + headerBytes;
     slab.write(written);
     block.count++;
-    return { block: block.number, length: slab.used - start };
+    const offset = start - headerBytes - this.#openAt;
+    return { block: block.number, offset, length: slab.used - start };
   }
 
   /** One that the engine has. Answers with its number. */
@@ -91,7 +101,13 @@ export class VersionBlocks {
 
   /** The version's KeyValue, as a view of much more. */
   read(version: Placed): Uint8Array {
-    return recordAt(this.#bytesOf(this.#all.get(version.block)), version).subarray(headerBytes);
+    const block = this.#all.get(version.block);
+    if (block.cached === undefined && block.bytes === undefined && block !== this.#open) {
+      this.#admit(block);
+    }
+    const bytes = this.#bytesOf(block);
+    if (block.isShrunk) return recordAt(bytes, version).subarray(headerBytes);
+    return keyValueAt(bytes, version.offset);
   }
 
   /** The next checkpoint writes the block without it. Answers with what that adds to it. */
@@ -130,7 +146,15 @@ export class VersionBlocks {
   }
 
   #create({ main, sub }: Place, count: number): VersionBlock {
-    return this.#all.add((number) => ({ number, main, sub, count, bytes: undefined }));
+    return this.#all.add((number) => ({
+      number,
+      main,
+      sub,
+      count,
+      bytes: undefined,
+      cached: undefined,
+      isShrunk: false,
+    }));
   }
 
   #close(): void {
@@ -150,35 +174,36 @@ export class VersionBlocks {
       this.#evict(block);
       return { key };
     }
-    if (lost.length > 0) block.bytes = without(this.#bytesOf(block), lost);
+    if (lost.length > 0) {
+      block.bytes = without(this.#bytesOf(block), lost);
+      block.isShrunk = true;
+    }
     this.#evict(block);
     return { key, value: this.#bytesOf(block) };
   }
 
   #bytesOf(block: VersionBlock): Uint8Array {
     if (block === this.#open) return this.#slab.bytes.subarray(this.#openAt, this.#slab.used);
-    return block.bytes ?? this.#cache.get(block) ?? this.#fetch(block);
+    const bytes = block.bytes ?? block.cached ?? this.#committed.getSync(versionKey(block));
+    return defined(bytes, "the engine has what the index names");
   }
 
-  #fetch(block: VersionBlock): Uint8Array {
-    const saved = this.#committed.getSync(versionKey(block));
-    const bytes = defined(saved, "the engine has what the index names");
-    this.#cache.set(block, bytes);
-    this.#cacheBytes += bytes.length + cacheEntryBytes;
-    if (this.#cacheBytes <= cacheBytesMax) return bytes;
-    // An eighth at once: a Map is slow to find its first entry after many deletions.
-    for (const oldest of this.#cache.keys()) {
+  #admit(block: VersionBlock): void {
+    // An eighth at once: a Set is slow to find its first entry after many deletions.
+    for (const oldest of this.#cacheBytes > cacheBytesMax ? this.#cache : []) {
       this.#evict(oldest);
       if (8 * this.#cacheBytes <= 7 * cacheBytesMax) break;
     }
-    return bytes;
+    block.cached = this.#bytesOf(block);
+    this.#cache.add(block);
+    this.#cacheBytes += block.cached.length + cacheEntryBytes;
   }
 
   #evict(block: VersionBlock): void {
-    const bytes = this.#cache.get(block);
-    if (bytes === undefined) return;
+    if (block.cached === undefined) return;
     this.#cache.delete(block);
-    this.#cacheBytes -= bytes.length + cacheEntryBytes;
+    this.#cacheBytes -= block.cached.length + cacheEntryBytes;
+    block.cached = undefined;
   }
 }
 

@@ -120,6 +120,15 @@ export function* recordsIn(
   }
 }
 
+/** The KeyValue of the record that begins at the offset. */
+export function keyValueAt(block: Uint8Array, offset: number): Uint8Array {
+  const start = offset + headerBytes;
+  let length = 0;
+  for (let at = start - 4; at < start; at++) length = 256 * length + (block[at] ?? 0);
+  assert(start + length <= block.length, "a block has what the index names");
+  return block.subarray(start, start + length);
+}
+
 /** With its header. Nothing is made of those before it: a read is after one value. */
 export function recordAt(block: Uint8Array, { main, sub }: Place): Uint8Array {
   const view = new DataView(block.buffer, block.byteOffset, block.byteLength);

@@ -2,7 +2,7 @@
  * What is known of each kept version, as numbered rows outside V8's heap. Objects would be visited
  * by every garbage collection: a write would cost more the more was written before it.
  */
-import { defined } from "@pyralog/chain/base";
+import { assert, defined } from "@pyralog/chain/base";
 import { Numbered } from "./numbered.ts";
 import type { Place } from "./version-records.ts";
 
@@ -14,12 +14,23 @@ export interface VersionRow<History> extends Place {
   readonly bytes: number;
   /** The number of the block in which it lies. */
   readonly block: number;
+  /** Where in the block its record begins, as long as the block has lost none. */
+  readonly offset: number;
 }
 
 export const noRow = -1;
 
 /** Where in a row each part begins. */
-const offsets = { main: 0, sub: 8, bytes: 12, history: 16, block: 20, previous: 24, deletion: 28 };
+const offsets = {
+  main: 0,
+  sub: 8,
+  bytes: 12,
+  history: 16,
+  block: 20,
+  previous: 24,
+  deletion: 28,
+  offset: 30,
+};
 const rowBytes = 32;
 const pageBits = 12;
 
@@ -44,6 +55,8 @@ export class VersionRows<History extends { readonly number: number }> {
     page.setInt32(at + offsets.block, version.block, true);
     page.setInt32(at + offsets.previous, previous, true);
     page.setUint8(at + offsets.deletion, version.isDeletion ? 1 : 0);
+    assert(version.offset <= 0xffff, "a record begins within the first 64 KiB of its block");
+    page.setUint16(at + offsets.offset, version.offset, true);
     return row;
   }
 
@@ -58,6 +71,7 @@ export class VersionRows<History extends { readonly number: number }> {
       history: this.histories.get(page.getInt32(at + offsets.history, true)),
       block: page.getInt32(at + offsets.block, true),
       isDeletion: this.isDeletion(row),
+      offset: page.getUint16(at + offsets.offset, true),
     };
   }
 

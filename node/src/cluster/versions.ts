@@ -246,7 +246,8 @@ export class Versions {
       const history = this.#setCount(latin1FromBytes(record.key), () => Number(record.version));
       history.created = Number(record.createRevision);
       const bytes = encoded.length + versionKeyBytes;
-      this.#add({ history, main, sub, isDeletion: !history.isCounted, bytes, block });
+      const offset = whole.byteOffset - entry.byteOffset;
+      this.#add({ history, main, sub, isDeletion: !history.isCounted, bytes, block, offset });
       return record;
     });
   }
@@ -295,9 +296,9 @@ export class Versions {
     const sub = this.#changes++;
     const { created: createRevision, count: version } = history;
     const written = { main, sub, key, createRevision, version, value, lease };
-    const { block, length } = this.#blocks.add(written);
+    const { block, offset, length } = this.#blocks.add(written);
     const bytes = length + versionKeyBytes;
-    this.#add({ history, main, sub, isDeletion: version === 0, bytes, block });
+    this.#add({ history, main, sub, isDeletion: version === 0, bytes, block, offset });
     this.#unsavedBytes += bytes;
   }
 
