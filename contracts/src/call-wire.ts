@@ -6,7 +6,7 @@ import {
   bytes,
   byteStrings,
   embedded,
-  enumeration,
+  enumerationOf,
   message,
   optional,
   repeated,
@@ -82,7 +82,7 @@ export const callWire = message(name("CallRequest"), {
   nonce: string(8),
   accessList: repeated(9, accessWire),
   authorizationList: repeated(10, authorizationWire),
-  block: enumeration(11),
+  block: enumerationOf(name("CallBlock"), callBlocks)(11),
   stateOverrides: repeated(12, accountOverrideWire),
   blockOverrides: embedded(13, blockOverridesWire),
 });

@@ -79,6 +79,10 @@ function spying(found: (context: QueryContext) => void): Module {
     queries: [
       {
         path: "/spy.Query/State",
+        wires: {
+          request: { name: "spy.Request", fields: {} },
+          response: { name: "spy.Response", fields: {} },
+        },
         // oxlint-disable-next-line require-yield -- it is seen at once
         *answer(context) {
           found(context);

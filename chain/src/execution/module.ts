@@ -96,9 +96,13 @@ export interface BoundMessage {
   execute(context: Context): Uint8Array;
 }
 
+/** The field tables of a request and its response, from which `proto/` is generated. */
+type Wires = Readonly<Record<"request" | "response", Pick<Message<unknown>, "name" | "fields">>>;
+
 /** Finds and parses messages by type URL. */
 export interface MessageType {
   readonly typeUrl: string;
+  readonly wires: Wires;
   /** @throws CodecError where the bytes are malformed, TxError where a stateless check fails. */
   bind(bytes: Uint8Array, addresses: Addresses): BoundMessage;
 }
@@ -123,6 +127,7 @@ export interface Trial {
 /** One method of a query service. `answer` pauses between pages of work. */
 export interface QueryMethod {
   readonly path: string;
+  readonly wires: Wires;
   /** @throws TxError, QueryError */
   answer(context: QueryContext, request: Uint8Array): Work<Uint8Array>;
 }
@@ -219,6 +224,7 @@ export function defineMessage<Wire, Parsed, Response>(
   const named = { ...definition, typeUrl, responseTypeUrl: `/${response.name}` };
   return {
     typeUrl,
+    wires: { request: wire, response },
     bind(bytes, addresses) {
       return new ParsedMessage(named, parse(wire.decode(bytes, strictly), addresses));
     },
@@ -289,6 +295,7 @@ export function defineQuery<Request, Response>(definition: {
   const { path, wires, answer } = definition;
   return {
     path,
+    wires,
     // oxlint-disable-next-line require-yield -- an answer of one step is work without a pause
     *answer(context, request) {
       return wires.response.encode(answer(context, wires.request.decode(request)));
@@ -305,6 +312,7 @@ export function defineWalkingQuery<Request, Response>(definition: {
   const { path, wires, answer } = definition;
   return {
     path,
+    wires,
     *answer(context, request) {
       return wires.response.encode(yield* answer(context, wires.request.decode(request)));
     },

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { emptyBytes } from "#base";
-import { authInfoWire, txBodyWire, txRawWire } from "#codec";
+import { authInfoWire, emptyResponseWire, txBodyWire, txRawWire } from "#codec";
 import { createNativeCrypto } from "#crypto";
 import { createAddress } from "#types";
 import { Addresses } from "../../src/execution/addresses.ts";
@@ -9,6 +9,10 @@ import { hashTx, TransactionCache, type HashedTx } from "../../src/execution/tra
 import type { Transaction } from "../../src/execution/transaction.ts";
 
 const typeUrl = "/test.Msg";
+const wires = {
+  request: emptyResponseWire("test.Msg"),
+  response: emptyResponseWire("test.MsgResponse"),
+};
 const message = {
   typeUrl,
   responseTypeUrl: "/test.MsgResponse",
@@ -20,7 +24,7 @@ const message = {
 const decoder = {
   crypto: createNativeCrypto(),
   addresses: new Addresses("pyr"),
-  messages: new Map([[typeUrl, { typeUrl, bind: () => message }]]),
+  messages: new Map([[typeUrl, { typeUrl, wires, bind: () => message }]]),
 };
 
 function aTx(memo: string): HashedTx {

@@ -2,7 +2,7 @@
 import {
   bytes,
   embedded,
-  enumeration,
+  enumerationOf,
   int64,
   message,
   optional,
@@ -30,8 +30,11 @@ export const clusterStatus = {
   /** By its own wish. */
   left: 5,
 } as const;
+const statusField = enumerationOf(name("ClusterStatus"), clusterStatus);
 
-export const paramsWire = message(name("Params"), { admission: enumeration(1) });
+export const paramsWire = message(name("Params"), {
+  admission: enumerationOf(name("Admission"), admission)(1),
+});
 export type Params = MessageValue<typeof paramsWire>;
 
 const facts = {
@@ -55,7 +58,7 @@ export const clusterWire = message(name("Cluster"), {
   /** The validator's operator. */
   operator: string(1),
   ...facts,
-  status: enumeration(6),
+  status: statusField(6),
   /** Since when it has that status. */
   height: int64(7),
   ...agent,
@@ -72,7 +75,7 @@ export const leaveWire = message(name("MsgLeave"), { operator: string(1) });
 export const setStatusWire = message(name("MsgSetStatus"), {
   authority: string(1),
   operator: string(2),
-  status: enumeration(3),
+  status: statusField(3),
 });
 export const updateParamsWire = message(name("MsgUpdateParams"), {
   authority: string(1),
@@ -90,7 +93,7 @@ export const queryWires = {
   },
   Clusters: {
     request: message(name("QueryClustersRequest"), {
-      status: enumeration(1),
+      status: statusField(1),
       pagination: optional(2, pageRequestWire),
     }),
     response: message(name("QueryClustersResponse"), {

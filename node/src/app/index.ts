@@ -3,6 +3,7 @@
  * who gets whose keeper. It is pure; state, crypto and options are handed in.
  */
 export { checkGenesis, startGenesis, type GenesisProblem } from "./check-genesis.ts";
+export { createNetwork } from "./compose.ts";
 export { createApplication, type ApplicationOptions } from "./create-application.ts";
 export { exportGenesis } from "./export-genesis.ts";
 export { missingUpgrades } from "./missing-upgrades.ts";

@@ -4,7 +4,7 @@ import { ClusterError, type ClusterBackend } from "#cluster";
 import type { Log } from "#ports";
 import { ClusterDoor } from "./cluster-door.ts";
 import { createGateway } from "./gateway/gateway.ts";
-import { GrpcServer, type TlsSettings } from "./grpc/index.ts";
+import { GrpcServer, type Methods, type TlsSettings } from "./grpc/index.ts";
 import { guarded } from "./guards.ts";
 import { etcdLimits as limits } from "./limits.ts";
 import { authMethods } from "./services/auth.ts";
@@ -43,8 +43,23 @@ export interface EtcdServer {
 
 export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
   const { backend, hostNames = [], ...listener } = options;
-  const door = new ClusterDoor({ backend, nowSecond: () => Math.floor(Date.now() / 1000) });
-  const methods = {
+  const door = new ClusterDoor({ backend, nowSecond });
+  return new GrpcServer({
+    ...listener,
+    methods: guarded(methodsOf(door), door),
+    http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
+    messageBytesMax: limits.messageBytesMax,
+    statusOf: (error) => (error instanceof ClusterError ? error : undefined),
+  });
+}
+
+/** Every gRPC method of the data port, from which `proto/` is generated. */
+export function dataPortMethods(backend: ClusterBackend): Methods {
+  return methodsOf(new ClusterDoor({ backend, nowSecond }));
+}
+
+function methodsOf(door: ClusterDoor): Methods {
+  return {
     ...keyValueMethods(door),
     ...watchMethods(door),
     ...leaseMethods(door),
@@ -59,11 +74,8 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
     ...partitionMethods(door),
     ...grantMethods(door),
   };
-  return new GrpcServer({
-    ...listener,
-    methods: guarded(methods, door),
-    http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
-    messageBytesMax: limits.messageBytesMax,
-    statusOf: (error) => (error instanceof ClusterError ? error : undefined),
-  });
+}
+
+function nowSecond(): number {
+  return Math.floor(Date.now() / 1000);
 }

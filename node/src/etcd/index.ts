@@ -2,7 +2,12 @@
  * etcd's v3 API over a cluster (api/etcdserverpb of etcd 3.6): gRPC, in the original's shapes,
  * codes and words, so that its clients work unchanged.
  */
-export { createEtcdServer, type EtcdServer, type EtcdServerOptions } from "./etcd-server.ts";
+export {
+  createEtcdServer,
+  dataPortMethods,
+  type EtcdServer,
+  type EtcdServerOptions,
+} from "./etcd-server.ts";
 export type { TlsFiles, TlsSettings } from "./grpc/index.ts";
 export { withMembers, type MemberClient } from "./member-client.ts";
 export { withPartitions, type PartitionClient } from "./partition-client.ts";

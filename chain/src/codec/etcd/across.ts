@@ -7,6 +7,7 @@ import {
   bytes,
   embedded,
   enumeration,
+  enumerationOf,
   message,
   optional,
   repeated,
@@ -101,16 +102,15 @@ export type ChangeGrant = MessageValue<typeof changeGrantWire>;
 /** Where blocks are gone that the cluster has not read, it goes on without them. */
 export const skipBlocksRequestWire = message("pyralog.cluster.v1.SkipBlocksRequest", {});
 
+/** Zero is refused, so that an omitted field never means abort. */
+export const resolution = { commit: 1, abort: 2 } as const;
+
 /** An administrator's decision on an in-doubt transaction; also its log entry. */
 export const resolveRequestWire = message("pyralog.cluster.v1.ResolveRequest", {
   id: uint64(1),
-  /** A `resolution`. */
-  resolution: enumeration(2),
+  resolution: enumerationOf("pyralog.cluster.v1.Resolution", resolution)(2),
 });
 export type ResolveRequest = MessageValue<typeof resolveRequestWire>;
-
-/** Zero is refused, so that an omitted field never means abort. */
-export const resolution = { commit: 1, abort: 2 } as const;
 
 export const resolveResponseWire = message("pyralog.cluster.v1.ResolveResponse", {
   header: optional(1, responseHeaderWire),

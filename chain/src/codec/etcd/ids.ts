@@ -1,5 +1,5 @@
 /** pyralog.cluster.v1.Ids: numbers that a cluster gives out once. */
-import { enumeration, message, uint32, uint64, type MessageValue } from "../wire/index.ts";
+import { enumerationOf, message, uint32, uint64, type MessageValue } from "../wire/index.ts";
 
 /**
  * All kinds come from one sequence. A timestamp is also above every number that anybody had before
@@ -8,7 +8,7 @@ import { enumeration, message, uint32, uint64, type MessageValue } from "../wire
 export const idKind = { id: 0, session: 1, timestamp: 2 } as const;
 
 export const allocateIdsRequestWire = message("pyralog.cluster.v1.AllocateRequest", {
-  kind: enumeration(1),
+  kind: enumerationOf("pyralog.cluster.v1.IdKind", idKind)(1),
   count: uint32(2),
 });
 export type AllocateIdsRequest = MessageValue<typeof allocateIdsRequestWire>;

@@ -27,6 +27,14 @@ export interface FieldShape {
   readonly content: ScalarName | object;
   /** What a text stands for, where people write it in another way than the wire does. */
   readonly meaning?: "decimal";
+  readonly enumeration?: Enumeration;
+}
+
+/** The names of an enumeration's values, for the generated `.proto` files. */
+export interface Enumeration {
+  /** The full protobuf name. */
+  readonly name: string;
+  readonly values: Readonly<Record<string, number>>;
 }
 
 /** A field with the type of its values, which exists for the compiler alone. */
@@ -55,6 +63,10 @@ export const uint32: Make<number> = single("uint32");
 export const int32: Make<number> = single("int32");
 /** Enumerations travel as int32; their names live with the module that gives them meaning. */
 export const enumeration: Make<number> = single("int32");
+/** An enumeration of a public `pyralog.*` message, whose names clients see. */
+export const enumerationOf =
+  (name: string, values: Enumeration["values"]): Make<number> =>
+  (number) => ({ ...enumeration(number), enumeration: { name, values } });
 /** A uint64 whose values stay below 2^53, as a number: for what is counted on a hot path. */
 export const safeUint64: Make<number> = single("safeUint64");
 /** Unpacked, as proto2 writes lists of numbers. */

@@ -5,6 +5,7 @@ export {
   byteStrings,
   decimal,
   enumeration,
+  enumerationOf,
   fixed64,
   int32,
   int32s,
@@ -20,6 +21,7 @@ export {
   uint64,
   uint64s,
   type DecodeRules,
+  type Enumeration,
   type Field,
   type FieldShape,
 } from "./field.ts";

@@ -5,7 +5,7 @@ import {
   coinWire,
   embedded,
   emptyResponseWire,
-  enumeration,
+  enumerationOf,
   etcd,
   int64,
   message,
@@ -104,11 +104,12 @@ export const updateParamsResponseWire = emptyResponseWire(name("MsgUpdateParamsR
 export const answerState = { none: 0, yes: 1, no: 2 } as const;
 
 export const outcome = { waiting: 0, committed: 1, aborted: 2 } as const;
+const outcomeField = enumerationOf(name("Outcome"), outcome);
 
 /** One cluster's side of a transaction. */
 export const participantWire = message(name("Participant"), {
   operator: string(1),
-  answer: enumeration(2),
+  answer: enumerationOf(name("AnswerState"), answerState)(2),
   reason: string(3),
   sealedReads: bytes(4),
   /** Its part, until the outcome. */
@@ -124,7 +125,7 @@ export const transactionWire = message(name("Transaction"), {
   deadline: int64(5),
   submittedHeight: int64(6),
   decidedHeight: int64(7),
-  outcome: enumeration(8),
+  outcome: outcomeField(8),
   /** What is held for each answer that has not come yet. */
   answerFee: repeated(9, coinWire),
 });
@@ -148,7 +149,7 @@ export const queryWires = {
   Transactions: {
     request: message(name("QueryTransactionsRequest"), {
       /** Those that wait, unless another one is asked for. */
-      outcome: enumeration(1),
+      outcome: outcomeField(1),
       pagination: optional(2, pageRequestWire),
     }),
     response: message(name("QueryTransactionsResponse"), {
