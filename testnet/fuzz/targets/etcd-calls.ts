@@ -1,7 +1,7 @@
 /** A valid request for each method of the data port that takes fields. */
 import { bytesFromText as text } from "@pyralog/chain/base";
 import { bytes, etcd, int64, message, optional, type Message } from "@pyralog/chain/codec";
-import { memberIdOf } from "@pyralog/node/cluster";
+import { memberIdOf, requestLimits } from "@pyralog/node/cluster";
 
 export interface Call {
   readonly path: string;
@@ -59,7 +59,22 @@ function nested(depth: number): etcd.TxnRequest {
   return { compare: [], success: inside, failure: operations.slice(1, 2) };
 }
 
+/** Names at the limit and just beyond it, which random changes seldom reach. */
+function longNames(length: number): readonly Call[] {
+  const [long, prefix] = ["n".repeat(length), new Uint8Array(length).fill(0xfe)];
+  return [
+    auth("RoleAdd", etcd.authRoleAddRequestWire, { name: long }),
+    auth("UserAdd", etcd.authUserAddRequestWire, { name: long, options: { noPassword: true } }),
+    own("Across")("Grant", etcd.grantRequestWire, { grant: { account, prefix, isReadOnly: true } }),
+    own("Across")("Revoke", etcd.revokeRequestWire, { account, prefix }),
+    kv("Put", etcd.putRequestWire, { key: prefix }),
+    callsOf("v3lockpb.Lock")("Lock", turnWire, { name: prefix, lease }),
+  ];
+}
+
 export const calls: readonly Call[] = [
+  ...longNames(requestLimits.nameBytesMax),
+  ...longNames(requestLimits.nameBytesMax + 1),
   kv("Put", etcd.putRequestWire, { ...put, key }),
   kv("Range", etcd.rangeRequestWire, range),
   kv("Txn", etcd.txnRequestWire, { compare, success: operations, failure: operations }),
