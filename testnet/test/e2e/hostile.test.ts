@@ -115,11 +115,17 @@ describe("a node that is ill-treated", function () {
       assert.match(text, /batch request exceeds maximum \(100\)/);
     });
 
-    it("cuts off whoever floods its WebSocket, and serves another one meanwhile", async () => {
+    it("slows down whoever floods its WebSocket, and serves another one meanwhile", async () => {
       const sockets = Array.from({ length: 20 }, () => new WebSocket(`${url}/websocket`));
-      const closed = sockets.map((socket) => once(socket, "close"));
+      let answers = 0;
+      await Promise.all(sockets.map((socket) => once(socket, "open")));
+      const answered = Promise.withResolvers<void>();
       for (const socket of sockets) {
-        await once(socket, "open");
+        socket.on("close", (code) => answered.reject(new Error(`closed with ${code}`)));
+        socket.on("message", (text: Buffer) => {
+          assert.match(text.toString(), /"result":\{\}|max_subscriptions_per_client/);
+          if (++answers === 20 * 2_000) answered.resolve();
+        });
         for (let id = 0; id < 2_000; id++) {
           const query = `tm.event='NewBlock' AND a.b=${id}`;
           const request = { jsonrpc: "2.0", id, method: "subscribe", params: { query } };
@@ -127,7 +133,8 @@ describe("a node that is ill-treated", function () {
         }
       }
       assert.match((await ask("health", {})).text, /"result":\{\}/);
-      await Promise.all(closed);
+      await answered.promise;
+      for (const socket of sockets) socket.terminate();
     });
 
     it("lives with a thousand connections that say nothing", async () => {
