@@ -6,3 +6,4 @@ export type { NativeCall, NativeContract, NativeFunction } from "./native-contra
 export { createContractsModule, type ContractServices } from "./module.ts";
 export { baseFeeOf } from "./prices.ts";
 export { shapeFault } from "./transaction-shape.ts";
+export { ethereumResultWire } from "./wire.ts";

@@ -2,11 +2,12 @@
 # Builds the outside programs that tests are held against into testnet/tools/.bin: the originals
 # CometBFT v0.38.25 and etcd 3.6.16, and the referee of state proofs. Needs Go, and gcc for the
 # library that makes disks fail (faultfs.c), which its test builds; without them, it says so and
-# fails under CI=true alone, where a missing program is a failure. Anvil and Forge come from npm,
-# etcd3gw from PyPI.
+# fails under CI=true alone, where a missing program is a failure. Anvil, Forge and Buf come from
+# npm, etcd3gw from PyPI.
 set -euo pipefail
 cd "$(dirname "$0")"
 ./install-foundry.sh
+./install-buf.sh
 ./install-etcd3gw.sh
 if ! command -v gcc >/dev/null; then
   echo "gcc is missing: the tests on failing disks cannot run."
