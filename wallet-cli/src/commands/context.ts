@@ -47,6 +47,8 @@ const headSecondsMax = 60;
 export class Context {
   readonly options: GlobalOptions;
   readonly home: string;
+  /** Holds proving keys and scans of the shielded pool: the home, unless another is given. */
+  readonly cacheDirectory: string;
   readonly output: Output;
   readonly prompter: Prompter;
   readonly keystore: Keystore;
@@ -62,10 +64,12 @@ export class Context {
       readonly prompter?: Prompter;
       readonly rpc?: Rpc;
       readonly prover?: Prover | undefined;
+      readonly cacheDirectory?: string | undefined;
     } = {},
   ) {
     this.options = options;
     this.home = resolveHome(options.home);
+    this.cacheDirectory = parts.cacheDirectory ?? this.home;
     this.output = parts.output ?? new Output({ json: options.json === true });
     this.prompter = parts.prompter ?? createPrompter({ yes: options.yes === true });
     this.keystore = new Keystore(this.home);

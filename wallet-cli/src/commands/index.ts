@@ -20,7 +20,7 @@ export { showKey } from "./keys/show.ts";
 export type { Prompter } from "./prompter.ts";
 export { holdsSecret, refuseSecrets, secretTyped, type Place } from "./refuse-secrets.ts";
 export { showStatus } from "./status.ts";
-export { draftTx } from "./tx/draft-tx.ts";
+export { assertHolds, draftTx } from "./tx/draft-tx.ts";
 export { hashFromText } from "./tx/hash-from-text.ts";
 export { refuseLostRecipient } from "./tx/refuse-recipient.ts";
 export { sendSigned } from "./tx/send-signed.ts";
@@ -43,10 +43,10 @@ export { createValidator, editValidator, unjail } from "./validator/create.ts";
 export { showValidator } from "./validator/show.ts";
 export { askContract } from "./contract/call.ts";
 export { deployContract, sendToContract } from "./contract/send.ts";
-export { sendAcross } from "./across/send.ts";
+export { feesOf, idIn, sendAcross } from "./across/send.ts";
 export { stepsFromText, txnFromSteps } from "./across/steps.ts";
-export { createSubmission } from "./across/submission.ts";
-export { showOutcome } from "./across/outcome.ts";
+export { anyFromSubmission, createSubmission, type Submission } from "./across/submission.ts";
+export { awaitOutcome, showOutcome } from "./across/outcome.ts";
 export type { Prover } from "./shield/prover.ts";
 export {
   depositShielded,

@@ -1,14 +1,30 @@
 /**
- * Transactions across clusters for programs that sign with CosmJS: the same message that the
- * wallet's `data across` makes, and its type for CosmJS' registry.
+ * Cross-cluster transactions for programs: the message that the wallet's `data across` makes,
+ * signed here or, with its type for the registry, by CosmJS.
  */
 import { ChainError } from "@pyralog/chain/base";
 import { acrossWires } from "@pyralog/chain/modules";
-import { createSubmission, stepsFromText, txnFromSteps, type Context } from "#commands";
+import { fetchClusters, type FoundTx } from "#client";
+import {
+  anyFromSubmission,
+  awaitOutcome,
+  CommandError,
+  createSubmission,
+  feesOf,
+  idIn,
+  refuseLostRecipient,
+  stepsFromText,
+  txnFromSteps,
+  type Context,
+  type Submission,
+} from "#commands";
 import { loadCrypto } from "#keystore";
 import { addressFromText } from "#render";
+import { Account } from "./account.ts";
 import { assertAmount, pyr } from "./amounts.ts";
-import type { AcrossMessage, AcrossRequest } from "./client.ts";
+import { partyOf } from "./context.ts";
+import { assertAccount, findByHash, receiptOf, transact } from "./transact.ts";
+import type { AcrossMessage, AcrossOutcome, AcrossRequest, AcrossTransaction } from "./types.ts";
 
 const { submitWire } = acrossWires;
 const heightsDefault = 100;
@@ -39,6 +55,73 @@ export async function createAcrossMessage(
   context: Context,
   request: AcrossRequest,
 ): Promise<AcrossMessage> {
+  const { message } = await submissionOf(context, request);
+  return { typeUrl: `/${submitWire.name}`, value: message };
+}
+
+export async function sendAcross(
+  context: Context,
+  { from, ...request }: AcrossTransaction,
+): Promise<AcrossOutcome> {
+  assertAccount(from);
+  const chain = await context.chain();
+  const { payments = [] } = request;
+  for (const { to: address } of payments) {
+    const to = await partyOf(context, { address, prefix: chain.prefix });
+    await refuseLostRecipient(context, { to, chain });
+  }
+  const sender = context.spelled(Account.keyOf(from).address, chain.prefix).address;
+  const submission = await submissionOf(context, { ...request, sender });
+  const spent = [
+    ...payments.map(({ amount }) => ({ denom: pyr.base, amount })),
+    ...(await feesOf(context, submission)),
+  ];
+  const found = await transact(context, { from, message: anyFromSubmission(submission), spent });
+  const names = namesOf(submission.clusters);
+  return outcomeOf(context, { found, names, heights: request.heights ?? heightsDefault });
+}
+
+export async function waitAcross(context: Context, hash: string): Promise<AcrossOutcome> {
+  const found = await findByHash(context, hash);
+  const names = namesOf(await fetchClusters(context.rpc));
+  return outcomeOf(context, { found, names, heights: heightsDefault });
+}
+
+async function outcomeOf(
+  context: Context,
+  submitted: {
+    readonly found: FoundTx;
+    readonly names: ReadonlyMap<string, string>;
+    readonly heights: number;
+  },
+): Promise<AcrossOutcome> {
+  const { found, names, heights } = submitted;
+  const receipt = receiptOf(found);
+  const id = idIn(found);
+  const decided = await awaitOutcome(context, { id, names, heights: BigInt(heights) }).catch(
+    (cause: unknown) => {
+      if (!(cause instanceof CommandError && cause.code === "NOT_FINAL")) throw cause;
+      const message = `the outcome of ${receipt.hash} is not known yet: call waitAcross()`;
+      throw new ChainError({
+        code: "NOT_FINAL",
+        message,
+        facts: { hash: receipt.hash, id },
+        cause,
+      });
+    },
+  );
+  const refusals = decided.clusters
+    .filter(({ answer }) => answer === acrossWires.answerState.no)
+    .map(({ operator, reason }) => ({ cluster: names.get(operator) ?? operator, reason }));
+  const outcome = decided.outcome === acrossWires.outcome.committed ? "committed" : "aborted";
+  return { ...receipt, id, outcome, refusals };
+}
+
+function namesOf(clusters: Submission["clusters"]): ReadonlyMap<string, string> {
+  return new Map(clusters.map(({ operator, name }) => [operator, name]));
+}
+
+async function submissionOf(context: Context, request: AcrossRequest): Promise<Submission> {
   const { sender, parts, payments = [], heights = heightsDefault } = request;
   if (!Number.isSafeInteger(heights) || heights < 1) {
     throw new ChainError({
@@ -48,7 +131,7 @@ export async function createAcrossMessage(
   }
   const chain = await context.chain();
   const addressOf = (text: string): Uint8Array => addressFromText(text, chain.prefix);
-  const { message } = await createSubmission(context, {
+  return createSubmission(context, {
     chain,
     sender: addressOf(sender),
     parts: parts.map(({ cluster, steps }) => ({ cluster, txn: writesFrom(steps) })),
@@ -61,7 +144,6 @@ export async function createAcrossMessage(
     replyKey: new Uint8Array(0),
     crypto: await loadCrypto(),
   });
-  return { typeUrl: `/${submitWire.name}`, value: message };
 }
 
 function writesFrom(text: string): ReturnType<typeof txnFromSteps> {

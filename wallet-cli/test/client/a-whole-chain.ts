@@ -43,7 +43,10 @@ export class WholeChain implements Rpc {
   /** Members of the engine's set that the staking module does not know. */
   readonly unstaked = new Set<string>();
   readonly #chain: Chain;
-  readonly #txs = new Map<string, { readonly tx: Uint8Array; readonly result: TxResult }>();
+  readonly #txs = new Map<
+    string,
+    { readonly tx: Uint8Array; readonly result: TxResult; readonly height: bigint }
+  >();
 
   /** The first account runs the validator c0, the second c1; each has 1,000 PYR besides. */
   constructor(accounts: readonly string[], sections: JsonObject = {}) {
@@ -163,7 +166,7 @@ export class WholeChain implements Rpc {
     const { code, codespace, log } = this.#chain.check(tx);
     if (code === 0) {
       const result = defined((await this.#blockLater([tx]))[0], "a block answers for each tx");
-      this.#txs.set(hash, { tx, result });
+      this.#txs.set(hash, { tx, result, height: this.#chain.height });
     }
     return { code, codespace, log, hash };
   }
@@ -176,7 +179,7 @@ export class WholeChain implements Rpc {
     const { code, codespace, log, gasWanted, gasUsed, events, data } = found.result;
     return {
       hash,
-      height: String(this.#chain.height),
+      height: String(found.height),
       index: 0,
       tx: base64FromBytes(found.tx),
       tx_result: {

@@ -12,7 +12,9 @@ import { acrossWires, openPart, sealReads } from "@pyralog/chain/modules";
 import { createAddress, type Address } from "@pyralog/chain/types";
 import type { Rpc } from "@pyralog/wallet-cli/client";
 import { exitCodes, sendAcross, showOutcome, type ExitCode } from "@pyralog/wallet-cli/commands";
+import { accountFromSecretKey } from "@pyralog/wallet-cli/keystore";
 import { alice, aPerson, chainId, coins, crypto } from "@pyralog/testnet/kit";
+import { Account } from "../../src/library/account.ts";
 import { acrossTypes, type Client } from "../../src/library/client.ts";
 import { createClient } from "../../src/library/create-client.ts";
 import { WholeChain } from "../client/a-whole-chain.ts";
@@ -20,6 +22,7 @@ import { aWallet, type Wallet } from "./a-wallet.ts";
 
 const { answersWire, queryWires } = acrossWires;
 const agent = aPerson("agent");
+const buyer = new Account(accountFromSecretKey(sha256(bytesFromText("buyer")), crypto));
 const secretKey = sha256(bytesFromText("secret"));
 const publicKey = crypto.x25519PublicKey(secretKey);
 const clusterNames = ["c0", "c1"];
@@ -41,7 +44,7 @@ describe("pyralog data across", function () {
     for (const name of ["op0", "op1", "bob", "me"]) accounts.push(await wallet.addKey(name));
     sender = accounts[3] ?? "";
     operators = accounts.slice(0, 2).map((text) => createAddress(bytesFromBech32(text).bytes));
-    chain = new WholeChain([...accounts, agent.address, alice.address], {
+    chain = new WholeChain([...accounts, agent.address, alice.address, buyer.address], {
       membership: {
         clusters: operators.map((bytes, index) => ({
           name: clusterNames[index] ?? "",
@@ -193,5 +196,23 @@ describe("pyralog data across", function () {
     );
     const shown = await wallet.run((context) => showOutcome(context, String(count + 1)));
     assert.match(shown.out, /^transaction \d+: waiting until height \d+\n/);
+  });
+
+  it("is sent by a program, which gets a commit or an abort as its result", async () => {
+    const client = await createClient(answering);
+    const purchase = {
+      from: buyer,
+      parts: clusterNames.map((cluster) => ({ cluster, steps: "put a b" })),
+      payments: [{ to: sender, amount: 7n }],
+    };
+    const funds = await client.balance(sender);
+    const committed = await client.sendAcross(purchase);
+    assert.deepEqual([committed.outcome, committed.refusals], ["committed", []]);
+    refusing = "c1";
+    const aborted = await client.sendAcross(purchase);
+    assert.equal(aborted.outcome, "aborted");
+    assert.deepEqual(aborted.refusals, [{ cluster: "c1", reason: "COMPARE" }]);
+    assert.equal(await client.balance(sender), funds + 7n);
+    assert.deepEqual(await client.waitAcross(aborted.hash), aborted);
   });
 });

@@ -80,7 +80,7 @@ async function paymentsOf(
 }
 
 /** The deposit from which the clusters' agents are refunded their fees. */
-async function feesOf({ rpc }: Context, { clusters }: Submission): Promise<readonly Coin[]> {
+export async function feesOf({ rpc }: Context, { clusters }: Submission): Promise<readonly Coin[]> {
   const count = BigInt(clusters.length);
   return (await fetchAnswerFee(rpc)).map(({ denom, amount }) => ({
     denom,
@@ -155,7 +155,7 @@ async function conclude(
 }
 
 /** The number that the chain has given it. */
-function idIn({ events }: FoundTx): bigint {
+export function idIn({ events }: FoundTx): bigint {
   const told = events.find(({ type }) => type === "across_submit");
   const id = told?.attributes.find(({ key }) => key === "id")?.value;
   if (id !== undefined) return BigInt(id);

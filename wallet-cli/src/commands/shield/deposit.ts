@@ -1,11 +1,12 @@
 /** `pyralog shield deposit AMOUNT`: coins of a public account become a note of the same key. */
+import type { Any } from "@pyralog/chain/codec";
 import { addressOf, publicInputsOf, shieldedWires } from "@pyralog/circuits/notes";
 import { bothFromAmount } from "#render";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
 import { assertHolds } from "../tx/draft-tx.ts";
 import { buildSplit } from "./build-split.ts";
-import { shieldedPerson } from "./person.ts";
+import { shieldedPerson, type ShieldedPerson } from "./person.ts";
 import { proveSplit } from "./prove.ts";
 import { shieldedCoin } from "./send.ts";
 import { outputToWire, shownOf } from "./send-private.ts";
@@ -17,19 +18,44 @@ export async function depositShielded(context: Context, text: string): Promise<v
   const coin = shieldedCoin(text, actor);
   await assertHolds(context, { chain, from: context.keystore.show(actor.name), spent: [coin] });
   const person = await shieldedPerson(context);
+  const message = await proveDeposit(context, {
+    person,
+    depositor: actor.bytes,
+    amount: coin.amount,
+  });
+  await act(context, {
+    actor,
+    messages: [message],
+    spent: [coin],
+    doing: [`pays ${bothFromAmount(coin, chain.denominations)} into the shielded pool`],
+    shown: "your address, the amount (not what becomes of it)",
+  });
+}
+
+/** Returns the deposit's message, for the depositor to sign. */
+export async function proveDeposit(
+  context: Context,
+  deposit: {
+    readonly person: ShieldedPerson;
+    readonly depositor: Uint8Array;
+    readonly amount: bigint;
+  },
+): Promise<Any> {
+  const { person, depositor, amount } = deposit;
+  const { chain } = person;
   const { scan, pool } = await syncScan(context, person.reader);
   const to = addressOf(person.keys, person.cipher);
   const { split, outputs } = buildSplit(
     {
       chainId: chain.chainId,
-      sender: actor.bytes,
+      sender: depositor,
       receiver: new Uint8Array(0),
       spent: [],
       made: [
-        { to, amount: coin.amount, memo: "" },
+        { to, amount, memo: "" },
         { to, amount: 0n, memo: "" },
       ],
-      enters: coin.amount,
+      enters: amount,
       leaves: 0n,
       fee: 0n,
     },
@@ -39,17 +65,11 @@ export async function depositShielded(context: Context, text: string): Promise<v
   const proof = await proveSplit(context, { split, pool });
   const { depositWire } = shieldedWires;
   const value = depositWire.encode({
-    depositor: actor.address,
-    amount: coin.amount.toString(),
+    depositor: context.spelled(depositor, chain.prefix).address,
+    amount: amount.toString(),
     ...shownOf(publicInputsOf(split)),
     outputs: outputs.map(outputToWire),
     proof,
   });
-  await act(context, {
-    actor,
-    messages: [{ typeUrl: `/${depositWire.name}`, value }],
-    spent: [coin],
-    doing: [`pays ${bothFromAmount(coin, chain.denominations)} into the shielded pool`],
-    shown: "your address, the amount (not what becomes of it)",
-  });
+  return { typeUrl: `/${depositWire.name}`, value };
 }

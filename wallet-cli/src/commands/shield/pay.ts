@@ -15,7 +15,7 @@ import type { Made } from "./build-split.ts";
 import { chooseNotes, stepsOf } from "./choose-notes.ts";
 import type { ShieldedPerson } from "./person.ts";
 import { balanceOf, unspentIn, type KnownNote } from "./scan.ts";
-import { sendPrivately, type PrivateTransfer } from "./send-private.ts";
+import { sendPrivately, type PrivateTransfer, type SentPrivately } from "./send-private.ts";
 import { syncScan, type Synced } from "./sync.ts";
 
 export interface Payment {
@@ -51,16 +51,24 @@ export async function pay(
   if (context.options.dryRun === true) return answerDryRun(context, plan);
   await context.prompter.confirm("Prove and send it?");
   const ready = await mergeAll(context, { plan, person, synced });
-  const isAwaited = (context.options.wait ?? "block") === "block";
-  const transfer = { ...plan, spent: ready.spent, made: madeBy(plan, { ...ready, person }) };
-  const work = { transfer, person, synced: ready.synced, isAwaited };
-  const { hash, found } = await sendPrivately(context, work);
+  const { hash, found } = await sendPlanned(context, { plan, person, ready });
   if (found === undefined) answerPending(context, hash);
   else context.output.answer({ json: answerFromFound(found), text: lineFromFound(found) });
 }
 
+/** Proves and sends the payment itself, after any merges. */
+export function sendPlanned(
+  context: Context,
+  work: { readonly plan: Plan; readonly person: ShieldedPerson; readonly ready: Ready },
+): Promise<SentPrivately> {
+  const { plan, person, ready } = work;
+  const isAwaited = (context.options.wait ?? "block") === "block";
+  const transfer = { ...plan, spent: ready.spent, made: madeBy(plan, { ...ready, person }) };
+  return sendPrivately(context, { transfer, person, synced: ready.synced, isAwaited });
+}
+
 /** @throws CommandError `FUNDS_INSUFFICIENT`, `USAGE` */
-function planFor(
+export function planFor(
   context: Context,
   parts: {
     readonly person: ShieldedPerson;
@@ -113,7 +121,7 @@ interface Ready {
 }
 
 /** Two notes become one, until two are left. Each step waits for its block. */
-async function mergeAll(
+export async function mergeAll(
   context: Context,
   work: { readonly plan: Plan; readonly person: ShieldedPerson; readonly synced: Synced },
 ): Promise<Ready> {

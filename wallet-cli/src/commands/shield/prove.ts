@@ -11,7 +11,7 @@ export async function proveSplit(
   { split, pool }: { readonly split: JoinSplit; readonly pool: shieldedWires.Pool },
 ): Promise<Uint8Array> {
   const { verificationKey } = pool;
-  const folder = join(context.home, "proving-keys");
+  const folder = join(context.cacheDirectory, "proving-keys");
   const prover = await context.prover();
   try {
     return await prover.prove(split, { folder, verificationKey, progress: sayingStages(context) });

@@ -80,7 +80,7 @@ export function shieldedCoin(text: string, { chain }: Pick<ShieldedPerson, "chai
   throw usage("an amount of nothing cannot be paid; write one such as 1.5pyr");
 }
 
-async function memoOf(context: Context): Promise<string> {
+export async function memoOf(context: Context): Promise<string> {
   const { memo = "" } = context.options;
   await refuseSecrets(context, { texts: [memo], place: "memo" });
   const { length } = bytesFromText(memo);

@@ -23,7 +23,7 @@ export interface Synced {
 export async function syncScan(context: Context, reader: Reader): Promise<Synced> {
   const { chainId } = await context.chain();
   const pool = await openPool(context);
-  const file = new ScanFile({ home: context.home, chainId, reader });
+  const file = new ScanFile({ home: context.cacheDirectory, chainId, reader });
   const kept = file.load();
   const from = kept.transfers > pool.anchorTransfers ? emptyScan : kept;
   const work = { file, pool, reader };

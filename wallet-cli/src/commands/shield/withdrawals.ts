@@ -33,7 +33,7 @@ export async function explainOutflows(
     return publicSide === undefined ? outflow : { ...outflow, publicSide };
   });
   const { chainId } = await context.chain();
-  new ScanFile({ home: context.home, chainId, reader }).save({ ...scan, outflows });
+  new ScanFile({ home: context.cacheDirectory, chainId, reader }).save({ ...scan, outflows });
   return outflows;
 }
 

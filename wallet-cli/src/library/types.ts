@@ -1,0 +1,100 @@
+/** The types of `pyralog-network/client`. */
+import type { Account } from "./account.ts";
+
+export interface Payment {
+  readonly from: Account;
+  /** `pyr1…` or `0x…` */
+  readonly to: string;
+  /** In apyr, as `parseAmount("1.5pyr")` gives it. */
+  readonly amount: bigint;
+  /** Everybody can read it, for ever. */
+  readonly memo?: string;
+}
+
+/** A transaction that a block holds. */
+export interface Receipt {
+  readonly hash: string;
+  readonly height: number;
+}
+
+/** What several clusters are to do, all of it or nothing. */
+export interface AcrossRequest {
+  /** Who signs: `pyr1…` or `0x…` */
+  readonly sender: string;
+  readonly parts: readonly {
+    /** Its name, or its operator's address. */
+    readonly cluster: string;
+    /** As `if /order/7 = open put /order/7 paid`. */
+    readonly steps: string;
+  }[];
+  /** Made if every cluster agrees; in apyr. */
+  readonly payments?: readonly { readonly to: string; readonly amount: bigint }[];
+  /** How many blocks the clusters have to agree; 100 unless given. */
+  readonly heights?: number;
+}
+
+/** For CosmJS, whose registry needs `acrossTypes` for it. */
+export interface AcrossMessage {
+  readonly typeUrl: string;
+  readonly value: object;
+}
+
+/**
+ * Whatever fails is an `Error` with a `code`. After `NOT_FINAL` a payment may still be made: look
+ * with `wait(error.facts.hash)` before you pay again. After any other code it was not made.
+ */
+export interface Client {
+  readonly chainId: string;
+  /** What an account holds, in apyr. */
+  balance(address: string): Promise<bigint>;
+  /** Signs, sends, and waits for the block. The fee is what the node's estimate costs. */
+  pay(payment: Payment): Promise<Receipt>;
+  /** Waits until a block holds the transaction, for a minute at most. */
+  wait(hash: string): Promise<Receipt>;
+  /** The message of a transaction across clusters, sealed for them: for CosmJS to sign. */
+  across(request: AcrossRequest): Promise<AcrossMessage>;
+  /**
+   * Signs and sends a cross-cluster transaction, and waits for its outcome. An abort is an outcome,
+   * not an error. After `NOT_FINAL`, call `waitAcross(error.facts.hash)`.
+   */
+  sendAcross(request: AcrossTransaction): Promise<AcrossOutcome>;
+  /** Waits for the outcome of the cross-cluster transaction with this hash. */
+  waitAcross(hash: string): Promise<AcrossOutcome>;
+  /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
+  shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
+}
+
+export interface AcrossTransaction extends Omit<AcrossRequest, "sender"> {
+  readonly from: Account;
+}
+
+/** The receipt is the submission's; the decision comes in a later block. */
+export interface AcrossOutcome extends Receipt {
+  /** The number that `pyralog data outcome` takes. */
+  readonly id: bigint;
+  readonly outcome: "committed" | "aborted";
+  /** The clusters that voted to abort. Empty after a commit, and after a timeout without any. */
+  readonly refusals: readonly { readonly cluster: string; readonly reason: string }[];
+}
+
+export interface ShieldedOptions {
+  /**
+   * Keeps the proving key and an encrypted scan of the pool; both can be rebuilt. A wallet's home
+   * may be shared. Defaults to `~/.cache/pyralog`.
+   */
+  readonly cacheDirectory?: string;
+}
+
+/** Amounts are in apyr. Calls on one object run one after the other, so no note is spent twice. */
+export interface ShieldedAccount {
+  /** `pyrshield1…`: where others pay privately. */
+  readonly address: string;
+  /** The sum of the unspent notes. */
+  balance(): Promise<bigint>;
+  /** Moves coins of the public account into the pool. The account and the amount are public. */
+  deposit(amount: bigint): Promise<Receipt>;
+  /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */
+  pay(payment: Omit<Payment, "from">): Promise<Receipt>;
+  /** Pays a public address from the pool. Everything but the payer is public. */
+  withdraw(payment: Omit<Payment, "from">): Promise<Receipt>;
+}
