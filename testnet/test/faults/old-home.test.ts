@@ -7,7 +7,7 @@ import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { createPublicClient, http } from "viem";
 import { createRpc, fetchBalances, fetchDelegations } from "@pyralog/wallet-cli/client";
-import { removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import {
   aReleasedHome,
   assertSyncsFromGenesis,

@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { exportState, importAgent, init, rotateAgent, showAgent } from "@pyralog/node/commands";
 import { homePaths } from "@pyralog/node/config";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const bin = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const wallet = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));

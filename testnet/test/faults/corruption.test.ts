@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
 import { corruptOften, Fleet } from "@pyralog/testnet/scenarios";
-import { aHome, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const basePort = portOf(22_356);
 const cases = 350;

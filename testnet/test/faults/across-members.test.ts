@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 
 describe("a transaction across clusters, at a cluster of three machines", function () {
   this.timeout(300_000);

@@ -4,9 +4,9 @@ import { createHeight, encodeBlock, encodeCommit } from "@pyralog/chain/types";
 import { farBehind, Fleet, writeChain, type WrittenBlock } from "@pyralog/testnet/scenarios";
 import { describe, it } from "mocha";
 import { decodeFrame, encodeFrame } from "../../../chain/src/sync/wire.ts";
-import { aHome, removeHome } from "./a-local-network.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
 import { Stranger } from "./stranger.ts";
-import { portOf } from "./port-of.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const basePort = portOf(23_656);
 const blocks = 1_000;

@@ -1,8 +1,8 @@
 /** Seven validators that know two neighbours each. */
 import { after, before, describe, it } from "mocha";
 import { Fleet, Ring } from "@pyralog/testnet/scenarios";
-import { aHome, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const basePort = portOf(23_856);
 /** Longer than a link waits for a silent peer, so that the links are lost as well. */

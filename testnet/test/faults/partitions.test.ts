@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 
 const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const answerMsMax = 60_000;

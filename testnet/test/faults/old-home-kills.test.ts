@@ -6,7 +6,7 @@ import { readdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import { aReleasedHome, assertHoldsFirstRelease, pyralogd } from "./released-home.ts";
 import { sized } from "../../../chain/test/sized.ts";
 

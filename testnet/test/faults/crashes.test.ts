@@ -12,8 +12,8 @@ import {
   History,
   Signatures,
 } from "@pyralog/testnet/scenarios";
-import { aHome, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 import { sized } from "../../../chain/test/sized.ts";
 
 const basePort = portOf(23_656);

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
 import { crashAtAll, failpointsAlone, Fleet } from "@pyralog/testnet/scenarios";
-import { aHome, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 import { sized } from "../../../chain/test/sized.ts";
 
 const basePort = portOf(22_656);

@@ -15,8 +15,8 @@ import {
   type Rpc,
 } from "@pyralog/wallet-cli/client";
 import { textAt } from "../../../wallet-cli/src/client/json.ts";
-import { aHome, type LocalNetwork } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, type LocalNetwork } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 export const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 export const joiningPort = portOf(22_256);

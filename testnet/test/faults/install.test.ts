@@ -7,8 +7,8 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
-import { aHome, gone, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, gone, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const basePort = portOf(31_000);

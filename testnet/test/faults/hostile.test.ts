@@ -13,7 +13,7 @@ import { Fleet } from "@pyralog/testnet/scenarios";
 import { fetchPeerCount, fetchStatus } from "@pyralog/wallet-cli/client";
 import { after, afterEach, before, describe, it } from "mocha";
 import { WebSocket } from "ws";
-import { aHome, removeHome } from "./a-local-network.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
 import { createCrafter, type Crafter, type Wrong } from "./craft-tx.ts";
 import {
   blockRequest,
@@ -25,7 +25,7 @@ import {
   unaskedBlock,
 } from "./junk.ts";
 import { Stranger } from "./stranger.ts";
-import { portOf } from "./port-of.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const basePort = portOf(24_056);
 const floodMs = 2_000;

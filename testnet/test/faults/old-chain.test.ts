@@ -14,7 +14,7 @@ import {
   QuerySupplyOfResponse,
 } from "cosmjs-types/cosmos/bank/v1beta1/query";
 import { textAt } from "../../../wallet-cli/src/client/json.ts";
-import { removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
+import { removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import {
   aReleasedHome,
   assertHoldsFirstRelease,

@@ -14,8 +14,8 @@ import { addressFromText } from "@pyralog/wallet-cli/render";
 import { acrossFailpoints } from "@pyralog/testnet/failpoints";
 import { dieAt, Fleet } from "@pyralog/testnet/scenarios";
 import { Buyer } from "../../bench/across/buyer.ts";
-import { aHome, removeHome } from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+import { aHome, removeHome } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const basePort = portOf(23_456);
 const settings = { "consensus.timeout_commit": "100ms", "consensus.timeout_propose": "1s" };

@@ -7,7 +7,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
 import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
-import { startLocalNetwork } from "./a-local-network.ts";
+import { startLocalNetwork } from "../e2e/a-local-network.ts";
 
 /** Room for what one node reserves, and for little more. */
 const diskSize = "256m";

@@ -9,9 +9,9 @@ import { Etcd3, type IOptions } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { etcd as api } from "@pyralog/chain/codec";
 import { framed } from "@pyralog/grpc";
-import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
-import { itServesKeys, itServesUsers } from "./etcd3-cases.ts";
-import { endOf, RawGrpc } from "./raw-grpc.ts";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
+import { itServesKeys, itServesUsers } from "../e2e/etcd3-cases.ts";
+import { endOf, RawGrpc } from "../e2e/raw-grpc.ts";
 
 const pyralogd = fileURLToPath(new URL("../../../node/bin/pyralogd.js", import.meta.url));
 const waitMsMax = 90_000;

@@ -15,8 +15,8 @@ import {
   removeHome,
   startLocalNetwork,
   type LocalNetwork,
-} from "./a-local-network.ts";
-import { portOf } from "./port-of.ts";
+} from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 /** Waits until the claim holds; what it throws in the end is why the test fails. */
 async function eventually(claim: () => Promise<void> | void): Promise<void> {
