@@ -8,9 +8,15 @@ export const layers: readonly (readonly string[])[] = [
   ["chain/merkle", "grpc"],
   ["chain/types"],
   ["chain/abci", "chain/light"],
-  ["chain/consensus", "chain/mempool", "chain/evidence", "node/raft", "node/obelisk"],
+  [
+    "chain/consensus",
+    "chain/mempool",
+    "chain/evidence",
+    "node/cluster/raft",
+    "node/cluster/obelisk",
+  ],
   ["chain/gossip", "chain/sync"],
-  ["chain/replica", "chain/execution", "node/storage", "node/cluster"],
+  ["chain/replica", "chain/execution", "node/storage", "node/cluster/mvcc"],
   ["chain/modules"],
   ["governance/bank", "circuits/wires"],
   ["governance/staking"],
@@ -18,10 +24,15 @@ export const layers: readonly (readonly string[])[] = [
   ["governance/evidence", "governance/gov", "circuits/notes", "circuits/curve"],
   ["circuits/verifier", "circuits/prover", "circuits/ceremony"],
   ["circuits/shielded", "contracts"],
-  ["node/app", "node/config", "node/federation"],
-  ["node/drivers"],
-  ["node/io", "node/rpc", "node/etcd"],
-  ["node/ethereum"],
+  ["node/cluster/auth", "node/cluster/partitions", "node/cluster/stores"],
+  ["node/cluster/machine", "node/validator/app", "node/validator/stores", "node/validator/signer"],
+  ["node/cluster/drivers", "node/validator/drivers", "node/config", "node/io"],
+  ["node/cluster/external-etcd"],
+  ["node/federation/cross-cluster"],
+  ["node/api/http", "node/api/grpc"],
+  ["node/api/comet", "node/api/cosmos", "node/api/etcd"],
+  ["node/api/ethereum"],
+  ["node/runtime"],
   ["wallet-cli/client", "wallet-cli/keystore", "wallet-cli/render", "wallet-cli/words"],
   ["wallet-cli/commands", "node/commands"],
   ["wallet-cli/cli", "wallet-cli/library"],
@@ -36,12 +47,15 @@ export const layers: readonly (readonly string[])[] = [
 /** Modules, by prefix, that never see each other, whatever their rows. */
 export const strangers: readonly (readonly [string, string])[] = [
   ["node/", "wallet-cli/"],
-  ["node/drivers", "node/io"],
+  ["node/cluster/", "node/validator/"],
+  ["node/cluster/", "node/io"],
+  ["node/validator/", "node/io"],
+  ["node/federation/", "node/io"],
   ["chain/replica", "chain/execution"],
   ["circuits/verifier", "circuits/prover"],
 ];
 
-/** One way only: what the left side must not import, whatever the rows. */
+/** One way only, by prefix: what the left side must not import, whatever the rows. */
 export const never: readonly (readonly [string, string])[] = [
   ["chain/", "node/"],
   ["chain/", "governance/"],
@@ -73,12 +87,23 @@ export const pure: readonly string[] = [
   "circuits/src/shielded/",
   "circuits/src/wires/",
   "governance/src/",
-  "node/src/app/",
-  "node/src/cluster/",
-  "node/src/federation/",
-  "node/src/obelisk/",
-  "node/src/raft/",
+  "node/src/cluster/auth/",
+  "node/src/cluster/machine/",
+  "node/src/cluster/mvcc/",
+  "node/src/cluster/obelisk/",
+  "node/src/cluster/partitions/",
+  "node/src/cluster/raft/",
+  "node/src/federation/cross-cluster/machine/",
+  "node/src/validator/app/",
 ];
 
 /** Folders that wait on their ports but know no clock and no chance of their own. */
-export const portsOnly: readonly string[] = ["node/src/storage/", "node/src/drivers/"];
+export const portsOnly: readonly string[] = [
+  "node/src/cluster/drivers/",
+  "node/src/cluster/stores/",
+  "node/src/federation/",
+  "node/src/storage/",
+  "node/src/validator/drivers/",
+  "node/src/validator/signer/",
+  "node/src/validator/stores/",
+];

@@ -10,6 +10,7 @@ import { describe, it } from "mocha";
 import { layers, never, portsOnly, pure, strangers } from "./layers.ts";
 
 const columnsMax = 100;
+const filesMax = 35;
 const scope = "@pyralog/";
 const importPattern = /(?:\bfrom\s+|\bimport\s*\(?\s*)"(?<target>[^"]+)"/g;
 const worldPatterns: readonly RegExp[] = [
@@ -42,16 +43,20 @@ function* impurities(path: string, code: string): Generator<string> {
 
 function targetOf(path: string, specifier: string): string | undefined {
   if (specifier.startsWith(".")) return moduleOf(normalize(join(dirname(path), specifier)));
-  if (specifier.startsWith("#")) return `${path.split("/")[0]}/${specifier.slice(1).split("/")[0]}`;
+  if (specifier.startsWith("#")) return moduleOf(`${path.split("/")[0]}/src/${specifier.slice(1)}`);
   if (specifier.startsWith(scope)) return specifier.slice(scope.length);
   return undefined;
 }
 
-/** `chain/src/consensus/round.ts` → `chain/consensus`; a room of one module is that module. */
+/** The listed module that holds a path: `node/src/cluster/raft/raft.ts` → `node/cluster/raft`. */
 function moduleOf(path: string): string {
-  const [room = ""] = path.split("/");
-  if (layerOf(room) >= 0) return room;
-  return path.replace(/^([\w-]+)\/src\/([\w.-]+).*$/, "$1/$2");
+  const place = path.replace("/src/", "/");
+  return layers.flat().find((module) => isUnder(place, `${module}/`)) ?? dirname(place);
+}
+
+/** A package of one module, such as `contracts`, is under its own prefix `contracts/`. */
+function isUnder(module: string, prefix: string): boolean {
+  return `${module}/`.startsWith(prefix);
 }
 
 function layerOf(module: string): number {
@@ -60,14 +65,14 @@ function layerOf(module: string): number {
 
 function mayImport(from: string, to: string): boolean {
   if (from === to) return true;
-  const refused = never.some(([one, other]) => from.startsWith(one) && to.startsWith(other));
+  const refused = never.some(([one, other]) => isUnder(from, one) && isUnder(to, other));
   return !refused && layerOf(to) < layerOf(from) && !areStrangers(from, to);
 }
 
 function areStrangers(a: string, b: string): boolean {
   return strangers.some(
     ([one, other]) =>
-      (a.startsWith(one) && b.startsWith(other)) || (a.startsWith(other) && b.startsWith(one)),
+      (isUnder(a, one) && isUnder(b, other)) || (isUnder(a, other) && isUnder(b, one)),
   );
 }
 
@@ -128,10 +133,41 @@ describe("tidy", () => {
   });
 
   it("refuses an import between strangers, downwards too", () => {
-    const found = [...untidy("wallet-cli/src/main.ts", 'import "@pyralog/node/drivers";')];
+    const found = [
+      ...untidy("wallet-cli/src/main.ts", 'import "@pyralog/node/validator/drivers";'),
+    ];
     assert.deepEqual(found, [
-      "wallet-cli/src/main.ts: wallet-cli/main.ts must not import node/drivers",
+      "wallet-cli/src/main.ts: wallet-cli/main.ts must not import node/validator/drivers",
     ]);
+  });
+
+  it("refuses what contracts must not import, and what the cluster must not", () => {
+    for (const [path, from, to] of [
+      ["contracts/src/evm/odd.ts", "contracts", "governance/bank"],
+      ["node/src/cluster/drivers/odd.ts", "node/cluster/drivers", "node/validator/stores"],
+    ] as const) {
+      const found = [...untidy(path, `import "@pyralog/${to}";`)];
+      assert.deepEqual(found, [`${path}: ${from} must not import ${to}`]);
+    }
+  });
+
+  it("has no rule that matches nothing", () => {
+    const prefixes = [...never, ...strangers].flat();
+    const modules = layers.flat();
+    const idle = [
+      ...prefixes.filter((prefix) => !modules.some((module) => isUnder(module, prefix))),
+      ...[...pure, ...portsOnly].filter((folder) => globSync(folder).length === 0),
+    ];
+    assert.deepEqual(idle, []);
+  });
+
+  it(`keeps folders of code to ${filesMax} files`, () => {
+    const folders = Map.groupBy(globSync("*/{src,test,bench,fuzz}/**/*.ts"), dirname);
+    const crowded = [...folders].filter(([, files]) => files.length > filesMax);
+    assert.deepEqual(
+      crowded.map(([folder]) => folder),
+      [],
+    );
   });
 
   it("refuses a clock or a wait in a pure folder", () => {

@@ -25,8 +25,8 @@ const mark = "used-by-";
 /** The files that a process or a thread starts with. */
 export const programs = [
   "circuits/src/prover/child.ts",
-  "node/src/commands/cluster/outside-thread.ts",
-  "node/src/commands/cluster/thread.ts",
+  "node/src/runtime/cluster/external-etcd-thread.ts",
+  "node/src/runtime/cluster/thread.ts",
   "node/src/io/check-proofs.ts",
   "node/src/main.ts",
   "testnet/src/failpoints/cluster-thread.ts",

@@ -60,7 +60,7 @@ export const suites = {
       // With the vectors, each answer in these tests is checked against its published schema.
       ...(process.env["PYRALOG_VECTORS"] === undefined
         ? []
-        : [mocha("node/test/ethereum/**/*.test.ts", `--fgrep=${vectorsTag}`, "--invert")]),
+        : [mocha("node/test/api/ethereum/*.test.ts", `--fgrep=${vectorsTag}`, "--invert")]),
     ],
   ],
   faults: () => [[mocha(testsIn("faults"), ...sideBySide(2))]],

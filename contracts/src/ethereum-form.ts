@@ -16,7 +16,7 @@ import {
 } from "@pyralog/chain/execution";
 import { createAddress, type Address } from "@pyralog/chain/types";
 import { gasUsedSoFar } from "./block-record.ts";
-import { readCode } from "./code.ts";
+import { readCode } from "./state/code.ts";
 import { begins, decodeEthereum, isUnprotected, unprotectedText } from "./decode.ts";
 import type { Executor } from "./executor.ts";
 import { limits } from "./limits.ts";

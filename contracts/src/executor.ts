@@ -17,16 +17,16 @@ import {
 } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
 import { headOf, recordRun } from "./block-record.ts";
-import type { ContractGround } from "./contract-state.ts";
-import type { Pricing } from "./cpu-meter.ts";
+import type { ContractGround } from "./state/contract-state.ts";
+import type { Pricing } from "./evm/cpu-meter.ts";
 import { headerOf, type Header } from "./header.ts";
 import { limits } from "./limits.ts";
-import { machineClass } from "./load-evm.ts";
-import type { MachineResult, Machine, MachineRun } from "./machine.ts";
-import type { NativeContract } from "./native-contract.ts";
+import { machineClass } from "./evm/load-evm.ts";
+import type { MachineResult, Machine, MachineRun } from "./evm/machine.ts";
+import type { NativeContract } from "./native/native-contract.ts";
 import { outcomeOf } from "./outcome.ts";
 import { baseFeeOf } from "./prices.ts";
-import { purseName } from "./purse.ts";
+import { purseName } from "./state/balances.ts";
 import { quietContext } from "./quiet-context.ts";
 
 export interface ExecutorServices {

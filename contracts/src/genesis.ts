@@ -11,7 +11,7 @@ import type {
   Store,
 } from "@pyralog/chain/execution";
 import { createAddress, type Address, type JsonObject } from "@pyralog/chain/types";
-import { readCode, readCodeMark, writeCode } from "./code.ts";
+import { readCode, readCodeMark, writeCode } from "./state/code.ts";
 import { addHeader } from "./headers.ts";
 import {
   defaultParams,

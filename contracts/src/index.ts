@@ -1,8 +1,8 @@
 /** Solidity contracts as a module: the same accounts, the same token, the same blocks. */
-export { callBlocks, callWire, type CallRequest } from "./call-wire.ts";
+export { callBlocks, callWire, type CallRequest } from "./calls/call-wire.ts";
 export { ethereumChainId } from "./chain-id.ts";
-export { loadEvm } from "./load-evm.ts";
-export type { NativeCall, NativeContract, NativeFunction } from "./native-contract.ts";
+export { loadEvm } from "./evm/load-evm.ts";
+export type { NativeCall, NativeContract, NativeFunction } from "./native/native-contract.ts";
 export { createContractsModule, type ContractServices } from "./module.ts";
 export { baseFeeOf } from "./prices.ts";
 export { shapeFault } from "./transaction-shape.ts";

@@ -3,7 +3,7 @@ import { equalBytes } from "@pyralog/chain/base";
 import { keccak256 } from "@pyralog/chain/crypto";
 import type { AccountKeeper, Invariant } from "@pyralog/chain/execution";
 import { createAddress } from "@pyralog/chain/types";
-import { readCodeMark } from "./code.ts";
+import { readCodeMark } from "./state/code.ts";
 import { codePrefix, slotPrefix } from "./state-keys.ts";
 
 /** Whoever asks for hash or length of a code reads them beside it. */

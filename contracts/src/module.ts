@@ -16,12 +16,12 @@ import { Executor } from "./executor.ts";
 import { contractGenesis } from "./genesis.ts";
 import type { HeaderFacts } from "./header.ts";
 import { contractInvariants } from "./invariants.ts";
-import type { NativeContract } from "./native-contract.ts";
+import type { NativeContract } from "./native/native-contract.ts";
 import { updateParams } from "./params.ts";
 import { baseFeeOf } from "./prices.ts";
-import { purseName } from "./purse.ts";
+import { purseName } from "./state/balances.ts";
 import { contractQueries } from "./queries.ts";
-import { createRules, type RulesCrypto } from "./rules.ts";
+import { createRules, type RulesCrypto } from "./evm/rules.ts";
 import { decidedKey } from "./state-keys.ts";
 
 export interface ContractServices {

@@ -4,7 +4,7 @@ import { emptyBytes, hexFromBytes } from "@pyralog/chain/base";
 import type { Context, FormOutcome } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
 import { limits } from "./limits.ts";
-import type { MachineResult } from "./machine.ts";
+import type { MachineResult } from "./evm/machine.ts";
 import { baseFeeOf, pricePerGas } from "./prices.ts";
 import { ethereumResultWire } from "./wire.ts";
 import { failureText } from "./words.ts";

@@ -12,17 +12,17 @@ import {
   type QueryMethod,
 } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
-import { askCall, askEstimate, type Outcome } from "./ask.ts";
+import { askCall, askEstimate, type Outcome } from "./calls/call.ts";
 import { latestHead } from "./block-record.ts";
-import { setUpCall, type CallSetup } from "./call-setup.ts";
-import { callBlocks, type CallRequest } from "./call-wire.ts";
-import { readCode } from "./code.ts";
+import { setUpCall, type CallSetup } from "./calls/call-setup.ts";
+import { callBlocks, type CallRequest } from "./calls/call-wire.ts";
+import { readCode } from "./state/code.ts";
 import type { Executor } from "./executor.ts";
 import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { readHeader } from "./headers.ts";
 import { limits } from "./limits.ts";
 import { readParams } from "./params.ts";
-import { addressFrom, invalid } from "./query-fields.ts";
+import { addressFrom, invalid } from "./calls/query-fields.ts";
 import { slotKey } from "./state-keys.ts";
 import { queryWires } from "./wire.ts";
 

@@ -8,8 +8,8 @@ import { bigEndian, bytesFromHex, defined } from "@pyralog/chain/base";
 import { keccak256 } from "@pyralog/chain/crypto";
 import type { AccountKeeper, Store } from "@pyralog/chain/execution";
 import { createAddress } from "@pyralog/chain/types";
-import { readCodeMark, writeCode } from "./code.ts";
-import { writeSlot } from "./slots.ts";
+import { readCodeMark, writeCode } from "./state/code.ts";
+import { writeSlot } from "./state/slots.ts";
 import { slotKey } from "./state-keys.ts";
 import type { Head } from "./wire.ts";
 

@@ -11,7 +11,7 @@ import {
   uint64,
   type MessageValue,
 } from "@pyralog/chain/codec";
-import { callWire } from "./call-wire.ts";
+import { callWire } from "./calls/call-wire.ts";
 
 const name = <Name extends string>(of: Name): `pyralog.evm.v1.${Name}` => `pyralog.evm.v1.${of}`;
 

@@ -4,7 +4,7 @@ import { bytesFromHex, hexFromBytes, type Work } from "@pyralog/chain/base";
 import type { CommitInfo, FinalizeBlockResponse } from "@pyralog/chain/abci";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { createHeight, type TxResult } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import {
   carol,
   changed,

@@ -5,8 +5,8 @@ import { Address } from "@ethereumjs/util";
 import { before, describe, it } from "mocha";
 import { bigEndian, bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
 import { crypto } from "@pyralog/testnet/kit";
-import { precompileFactors, stepSurcharges } from "../src/cpu-meter.ts";
-import { createRules } from "../src/rules.ts";
+import { precompileFactors, stepSurcharges } from "../src/evm/cpu-meter.ts";
+import { createRules } from "../src/evm/rules.ts";
 import { ContractChain, upgradedAt } from "./contract-chain.ts";
 
 /** Runs the steps, and returns the word that they leave and the gas that they took. */

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { finish } from "@pyralog/chain/base";
 import { createHeight, createTime, type Json } from "@pyralog/chain/types";
-import { checkGenesis, exportGenesis, genesisAppState } from "@pyralog/node/app";
+import { checkGenesis, exportGenesis, genesisAppState } from "@pyralog/node/validator/app";
 import { bob, carol, changed, genesisParts, type Path } from "@pyralog/testnet/kit";
 import { queryWires } from "../src/wire.ts";
 import { addressOf, ContractChain } from "./contract-chain.ts";

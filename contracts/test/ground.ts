@@ -13,8 +13,8 @@ import { accountKeeper } from "@pyralog/chain/modules";
 import { createAddress, createHeight, createTime, type Address } from "@pyralog/chain/types";
 import { createCoinKeeper } from "@pyralog/governance/bank";
 import { keccak256 } from "@pyralog/chain/crypto";
-import type { ContractGround } from "../src/contract-state.ts";
-import { purseName } from "../src/purse.ts";
+import type { ContractGround } from "../src/state/contract-state.ts";
+import { purseName } from "../src/state/balances.ts";
 import { codePrefix } from "../src/state-keys.ts";
 
 const denom = "apyr";

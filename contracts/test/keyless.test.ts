@@ -5,7 +5,7 @@ import { bytesFromHex, finish, hexFromBytes } from "@pyralog/chain/base";
 import { anyWire, embedded, emptyResponseWire, message } from "@pyralog/chain/codec";
 import { defineMessage, exportNothing, type Module } from "@pyralog/chain/execution";
 import { createTime, type Json } from "@pyralog/chain/types";
-import { exportGenesis } from "@pyralog/node/app";
+import { exportGenesis } from "@pyralog/node/validator/app";
 import { alice, authority, bob, Chain, type ChainOptions } from "@pyralog/testnet/kit";
 import { queryWires, updateParamsWire } from "../src/wire.ts";
 import { addressOf, baseFee, ContractChain, upgradedAt } from "./contract-chain.ts";

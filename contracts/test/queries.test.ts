@@ -7,7 +7,7 @@ import { keccak256 } from "@pyralog/chain/crypto";
 import { createHeight } from "@pyralog/chain/types";
 import { bob, carol, chainId, crypto, finishLater } from "@pyralog/testnet/kit";
 import { ethereumChainId, type CallRequest } from "../src/index.ts";
-import { createRules } from "../src/rules.ts";
+import { createRules } from "../src/evm/rules.ts";
 import { queryWires } from "../src/wire.ts";
 import { addressOf, baseFee, ContractChain } from "./contract-chain.ts";
 

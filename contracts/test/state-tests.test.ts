@@ -2,9 +2,9 @@ import assert from "node:assert/strict";
 import { Hardfork } from "@ethereumjs/common";
 import { it } from "mocha";
 import { crypto, finishLater } from "@pyralog/testnet/kit";
-import { keepersOf } from "../../node/src/app/keepers.ts";
-import { Machine } from "../src/machine.ts";
-import { createRules } from "../src/rules.ts";
+import { keepersOf } from "../../node/src/validator/app/keepers.ts";
+import { Machine } from "../src/evm/machine.ts";
+import { createRules } from "../src/evm/rules.ts";
 import { faultOf, readCases } from "./state-tests.ts";
 import { describeWithVectors, listVectors } from "../../chain/test/vectors.ts";
 

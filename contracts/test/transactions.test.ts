@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { before, describe, it } from "mocha";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { moduleAddress } from "@pyralog/chain/execution";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import {
   alice,
   aPerson,

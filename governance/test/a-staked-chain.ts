@@ -26,7 +26,7 @@ import {
   QueryValidatorResponse,
 } from "cosmjs-types/cosmos/staking/v1beta1/query";
 import { MsgDelegate } from "cosmjs-types/cosmos/staking/v1beta1/tx";
-import { genesisAppState, type GenesisParts } from "@pyralog/node/app";
+import { genesisAppState, type GenesisParts } from "@pyralog/node/validator/app";
 import {
   aPerson,
   aValidator,

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { defined, finish, hexFromBytes } from "@pyralog/chain/base";
 import type { StateReader } from "@pyralog/chain/merkle";
 import { genesisToText, parseGenesis, validateValidatorUpdates } from "@pyralog/chain/types";
-import { checkGenesis, exportGenesis, startGenesis } from "@pyralog/node/app";
+import { checkGenesis, exportGenesis, startGenesis } from "@pyralog/node/validator/app";
 import { historyPrefix } from "../src/staking/state-keys.ts";
 import { StakedChain } from "./a-staked-chain.ts";
 

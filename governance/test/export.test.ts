@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { defined, finish } from "@pyralog/chain/base";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import type { GenesisDocument, Json } from "@pyralog/chain/types";
-import { checkGenesis, exportGenesis, genesisAppState } from "@pyralog/node/app";
+import { checkGenesis, exportGenesis, genesisAppState } from "@pyralog/node/validator/app";
 import {
   aPerson,
   alice,

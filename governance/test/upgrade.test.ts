@@ -5,7 +5,7 @@ import { hexFromBytes } from "@pyralog/chain/base";
 import type { Upgrade } from "@pyralog/chain/execution";
 import { upgradeWires } from "@pyralog/chain/modules";
 import { createHeight } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import {
   QuerySupplyOfRequest,
   QuerySupplyOfResponse,

@@ -1,10 +1,10 @@
 /** The RPC over a chain in memory, where no delay takes time, and what nobody foresaw is kept. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { noMetrics, type Clock, type Log, type Timers } from "@pyralog/node/ports";
-import { Dispatcher } from "../../node/src/rpc/dispatcher.ts";
-import { createRoutes } from "../../node/src/rpc/routes.ts";
-import { Subscriptions } from "../../node/src/rpc/subscriptions.ts";
-import { MemoryChain } from "../../node/test/rpc/memory-chain.ts";
+import { Dispatcher } from "../../node/src/api/comet/dispatcher.ts";
+import { createRoutes } from "../../node/src/api/comet/routes.ts";
+import { Subscriptions } from "../../node/src/api/comet/subscriptions.ts";
+import { MemoryChain } from "../../node/test/api/comet/memory-chain.ts";
 
 export const clock: Clock = { now: () => 0n, monotonicMs: () => 0 };
 const limits = { subscriptionClientsMax: 100, subscriptionsPerClientMax: 5, queryBytesMax: 512 };

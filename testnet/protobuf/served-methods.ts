@@ -1,7 +1,7 @@
 /** The methods of `pyralog.*` services, taken from the code that serves them. */
 import type { Message } from "@pyralog/chain/codec";
-import { createNetwork } from "@pyralog/node/app";
-import { dataPortMethods } from "@pyralog/node/etcd";
+import { createNetwork } from "@pyralog/node/validator/app";
+import { dataPortMethods } from "@pyralog/node/api/etcd";
 import { LoneCluster } from "../test/kit/lone-cluster.ts";
 
 export type Table = Pick<Message<unknown>, "name" | "fields">;

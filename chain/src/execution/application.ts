@@ -24,22 +24,22 @@ import type {
 } from "#abci";
 import type { StagedState, StateReader, VersionedState } from "#merkle";
 import { createHeight, txKeys, zeroTime, type Address, type Height, type Time } from "#types";
-import { applyUpgrade } from "./apply-upgrade.ts";
-import { blockKey } from "./block-key.ts";
-import { BlockRun, freeStore, txLimits } from "./block-run.ts";
-import { checkTransaction, type Pool } from "./check.ts";
+import { applyUpgrade } from "./block/apply-upgrade.ts";
+import { blockKey } from "./block/block-key.ts";
+import { BlockRun, freeStore, txLimits } from "./block/block-run.ts";
+import { checkTransaction, type Pool } from "./tx/check.ts";
 import type { Environment, ExecutionOptions } from "./environment.ts";
 import { Environments } from "./environments.ts";
-import { ExecutionStopped } from "./failures.ts";
-import { runGenesis } from "./genesis-run.ts";
-import { HotState } from "./hot-state.ts";
+import { ExecutionStopped } from "./module/failures.ts";
+import { runGenesis } from "./genesis/genesis-run.ts";
+import { HotState } from "./state/hot-state.ts";
 import { limits } from "./limits.ts";
-import { Overlay, type StateChange } from "./overlay.ts";
-import { acceptsTransactions, selectTransactions } from "./propose.ts";
-import { answerQuery, applicationVersion } from "./query-router.ts";
+import { Overlay, type StateChange } from "./state/overlay.ts";
+import { acceptsTransactions, selectTransactions } from "./block/propose.ts";
+import { answerQuery, applicationVersion } from "./query/query-router.ts";
 import type { OfferHistory } from "./ranking.ts";
-import { hashEachTx, hashTx } from "./transaction-cache.ts";
-import { Verdicts } from "./verdicts.ts";
+import { hashEachTx, hashTx } from "./tx/transaction-cache.ts";
+import { Verdicts } from "./tx/verdicts.ts";
 
 /** What FinalizeBlock made and Commit has not made durable yet. */
 interface Finalized {

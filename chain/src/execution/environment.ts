@@ -4,19 +4,19 @@
  */
 import type { Crypto } from "#crypto";
 import type { Height, Time } from "#types";
-import { Addresses, moduleAddress } from "./addresses.ts";
-import type { BlockServices } from "./block-run.ts";
-import type { IsIndexed } from "./events.ts";
-import { gasPriceOf, pricesAsked, type GasPrices } from "./gas-price.ts";
-import type { ChainIdentity } from "./identity.ts";
-import type { Keepers } from "./keepers.ts";
+import { Addresses, moduleAddress } from "./module/addresses.ts";
+import type { BlockServices } from "./block/block-run.ts";
+import type { IsIndexed } from "./module/events.ts";
+import { gasPriceOf, pricesAsked, type GasPrices } from "./tx/gas-price.ts";
+import type { ChainIdentity } from "./module/identity.ts";
+import type { Keepers } from "./module/keepers.ts";
 import { limits } from "./limits.ts";
-import type { BlockFacts, Module, QueryMethod } from "./module.ts";
-import { nodeQueries } from "./node-queries.ts";
-import { Runner } from "./runner.ts";
-import { TransactionCache } from "./transaction-cache.ts";
-import type { ModuleVersions, Network, Upgrade } from "./upgrades.ts";
-import type { Verdicts } from "./verdicts.ts";
+import type { BlockFacts, Module, QueryMethod } from "./module/module.ts";
+import { nodeQueries } from "./query/node-queries.ts";
+import { Runner } from "./tx/runner.ts";
+import { TransactionCache } from "./tx/transaction-cache.ts";
+import type { ModuleVersions, Network, Upgrade } from "./module/upgrades.ts";
+import type { Verdicts } from "./tx/verdicts.ts";
 
 /** One node's own choices; none of them changes a byte of the chain. */
 export interface NodeOptions {

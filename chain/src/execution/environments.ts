@@ -5,15 +5,15 @@
 import type { StateReader } from "#merkle";
 import type { Height } from "#types";
 import { Environment, type EnvironmentOptions } from "./environment.ts";
-import type { ChainIdentity } from "./identity.ts";
-import { Overlay } from "./overlay.ts";
+import type { ChainIdentity } from "./module/identity.ts";
+import { Overlay } from "./state/overlay.ts";
 import {
   unknownModule,
   UpgradeMissing,
   versionsAfter,
   type ModuleVersions,
   type Upgrade,
-} from "./upgrades.ts";
+} from "./module/upgrades.ts";
 
 /** What the next block runs in. */
 export interface Next {

@@ -11,11 +11,11 @@ export {
   type AccountKey,
   type MultisigKey,
   type SingleKey,
-} from "./account-key.ts";
-export { Addresses, moduleAddress } from "./addresses.ts";
-export { aminoJson, aminoNumber, aminoText, type AminoValue } from "./amino-json.ts";
+} from "./tx/account-key.ts";
+export { Addresses, moduleAddress } from "./module/addresses.ts";
+export { aminoJson, aminoNumber, aminoText, type AminoValue } from "./tx/amino-json.ts";
 export { TransactionApplication } from "./application.ts";
-export { authorityName, requireAuthority } from "./authority.ts";
+export { authorityName, requireAuthority } from "./module/authority.ts";
 export {
   addAmounts,
   addCoins,
@@ -30,30 +30,30 @@ export {
   sortCoins,
   type Coin,
   type Coins,
-} from "./coins.ts";
+} from "./module/coins.ts";
 export {
   decimalFromGenesis,
   decimalFromText,
   decimalFromWire,
   decimalOne,
   decimalToText,
-} from "./decimals.ts";
+} from "./module/decimals.ts";
 export type { Composition, NodeOptions } from "./environment.ts";
-export { Events } from "./events.ts";
-export { gasCosts, GasMeter } from "./gas.ts";
-export { gasPricesFromText, isEnough, requiredFees, type GasPrices } from "./gas-price.ts";
+export { Events } from "./module/events.ts";
+export { gasCosts, GasMeter } from "./state/gas.ts";
+export { gasPricesFromText, isEnough, requiredFees, type GasPrices } from "./tx/gas-price.ts";
 export {
   exportList,
   exportNothing,
   runExport,
   type GenesisExport,
   type StateLeft,
-} from "./genesis-export.ts";
-export { accountKeyFromGenesis, accountKeyToGenesis } from "./genesis-keys.ts";
-export { durationFromGenesis, timeFromGenesis } from "./genesis-times.ts";
-export { GenesisError, GenesisNode, type GenesisFault } from "./genesis-node.ts";
-export { runGenesis, type GenesisRun } from "./genesis-run.ts";
-export type { ChainIdentity } from "./identity.ts";
+} from "./genesis/genesis-export.ts";
+export { accountKeyFromGenesis, accountKeyToGenesis } from "./genesis/genesis-keys.ts";
+export { durationFromGenesis, timeFromGenesis } from "./genesis/genesis-times.ts";
+export { GenesisError, GenesisNode, type GenesisFault } from "./genesis/genesis-node.ts";
+export { runGenesis, type GenesisRun } from "./genesis/genesis-run.ts";
+export type { ChainIdentity } from "./module/identity.ts";
 export type {
   Account,
   AccountKeeper,
@@ -63,16 +63,16 @@ export type {
   IdentityKeeper,
   Keepers,
   Payment,
-} from "./keepers.ts";
+} from "./module/keepers.ts";
 export { limits as executionLimits } from "./limits.ts";
-export { KeyCache } from "./key-cache.ts";
+export { KeyCache } from "./state/key-cache.ts";
 export {
   UpgradeMissing,
   type ModuleVersions,
   type Network,
   type Upgrade,
   type UpgradeKeeper,
-} from "./upgrades.ts";
+} from "./module/upgrades.ts";
 export {
   defineMessage,
   defineQuery,
@@ -89,26 +89,26 @@ export {
   type QueryContext,
   type QueryMethod,
   type Trial,
-} from "./module.ts";
-export { Overlay, StateFailure } from "./overlay.ts";
-export { paginate, type Page } from "./pagination.ts";
-export { QueryError } from "./query-error.ts";
-export { refusals, TxError, type Refusal } from "./refusals.ts";
-export { coinToAmino, directSignBytes } from "./sign-bytes.ts";
-export { StateValue, type StateCodec } from "./state-value.ts";
-export { Store } from "./store.ts";
+} from "./module/module.ts";
+export { Overlay, StateFailure } from "./state/overlay.ts";
+export { paginate, type Page } from "./query/pagination.ts";
+export { QueryError } from "./query/query-error.ts";
+export { refusals, TxError, type Refusal } from "./module/refusals.ts";
+export { coinToAmino, directSignBytes } from "./tx/sign-bytes.ts";
+export { StateValue, type StateCodec } from "./state/state-value.ts";
+export { Store } from "./state/store.ts";
 export type {
   FormedTransaction,
   FormGround,
   FormOutcome,
   FormTerms,
   TransactionForm,
-} from "./transaction-form.ts";
-export { createOwedProof } from "./verdicts.ts";
+} from "./tx/transaction-form.ts";
+export { createOwedProof } from "./tx/verdicts.ts";
 export {
   answerTxQuestion,
   readTxQuestion,
   type FoundTx,
   type TxFindings,
   type TxQuestion,
-} from "./tx-queries.ts";
+} from "./query/tx-queries.ts";

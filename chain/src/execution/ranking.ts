@@ -5,10 +5,10 @@
  * of the chain: validators check only that the block's meters hold.
  */
 import { latin1FromBytes, type Work } from "#base";
-import type { BlockRun } from "./block-run.ts";
+import type { BlockRun } from "./block/block-run.ts";
 import { limits } from "./limits.ts";
-import type { HashedTx } from "./transaction-cache.ts";
-import type { Transaction } from "./transaction.ts";
+import type { HashedTx } from "./tx/transaction-cache.ts";
+import type { Transaction } from "./tx/transaction.ts";
 
 /** What this node's earlier proposals learned of a transaction that still waits. */
 interface Seen {

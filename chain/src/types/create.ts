@@ -13,7 +13,7 @@ export const zeroTime: Time = brand(timeMin);
 
 /** @throws TypesError `VALUE_RANGE` outside 0 … 2^63 − 1. */
 export function createHeight(value: bigint): Height {
-  refuseOutside(value, { field: "height", max: int64Max });
+  refuseExternal(value, { field: "height", max: int64Max });
   return brand(value);
 }
 
@@ -25,7 +25,7 @@ export function createRound(value: number): Round {
 
 /** @throws TypesError `VALUE_RANGE` outside 0 … 2^63 − 1. */
 export function createPower(value: bigint): Power {
-  refuseOutside(value, { field: "power", max: int64Max });
+  refuseExternal(value, { field: "power", max: int64Max });
   return brand(value);
 }
 
@@ -68,7 +68,7 @@ export function createSignature(bytes: Uint8Array): Uint8Array {
   return bytes;
 }
 
-function refuseOutside(
+function refuseExternal(
   value: bigint,
   limits: { readonly field: string; readonly max: bigint },
 ): void {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { finish } from "@pyralog/chain/base";
 import { createTime } from "@pyralog/chain/types";
-import { exportGenesis } from "@pyralog/node/app";
+import { exportGenesis } from "@pyralog/node/validator/app";
 import { alice } from "@pyralog/testnet/kit";
 import { shieldedWires } from "#notes";
 import { fee, isAccepted, nobody, once, other, PooledChain } from "./a-pool.ts";

@@ -4,7 +4,7 @@ import { finish } from "@pyralog/chain/base";
 import { GenesisError, moduleAddress } from "@pyralog/chain/execution";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { createHeight, createTime, type GenesisDocument } from "@pyralog/chain/types";
-import { exportGenesis, genesisAppState } from "@pyralog/node/app";
+import { exportGenesis, genesisAppState } from "@pyralog/node/validator/app";
 import { coins, genesisParts } from "@pyralog/testnet/kit";
 import { PooledChain } from "./a-pool.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { createHeight } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import { alice, bob, carol, coins, funds, genesisParts, stranger } from "@pyralog/testnet/kit";
 import { fee, gas, nobody, once, other, PooledChain } from "./a-pool.ts";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { createHeight } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import { alice, aPerson, bob, genesisParts, type AnyMessage } from "@pyralog/testnet/kit";
 import { joinWire, queryWires, setAgentWire, type Cluster } from "../../src/membership/wire.ts";
 import { operatorOf, StakedChain, unit } from "../a-staked-chain.ts";

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { bytesFromText } from "@pyralog/chain/base";
 import { createHeight } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import { MsgSubmitProposal, MsgVote } from "cosmjs-types/cosmos/gov/v1/tx";
 import { MsgUpdateParams } from "cosmjs-types/cosmos/slashing/v1beta1/tx";
 import { MsgUndelegate } from "cosmjs-types/cosmos/staking/v1beta1/tx";

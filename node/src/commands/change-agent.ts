@@ -1,6 +1,7 @@
 /** `pyralogd agent rotate | import`: new agent keys, with the old ones kept for decryption. */
 import { equalBytes } from "@pyralog/chain/base";
 import {
+  CommandError,
   ConfigError,
   createAgentKey,
   homePaths,
@@ -10,7 +11,6 @@ import {
   type AgentKey,
   type AgentKeys,
 } from "#config";
-import { CommandError } from "./command-error.ts";
 import { showAgent } from "./show-agent.ts";
 
 export interface RotateOptions {

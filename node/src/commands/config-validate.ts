@@ -1,5 +1,5 @@
 import { checkNode, ConfigError, settingsListed } from "#config";
-import { checkGenesis } from "#app";
+import { checkGenesis } from "#validator/app";
 
 /** One line when all is right. @throws ConfigError with every mistake otherwise. */
 export function validateConfig(home: string): string {

@@ -7,13 +7,12 @@ import { join } from "node:path";
 import { finish } from "@pyralog/chain/base";
 import type { CommittedState, VersionedState } from "@pyralog/chain/merkle";
 import { createHeight, genesisToText, type GenesisDocument } from "@pyralog/chain/types";
-import { checkGenesis, exportGenesis } from "#app";
-import { loadNode, type NodeSetup } from "#config";
-import { loadState, openHistory, type History } from "#drivers";
+import { checkGenesis, exportGenesis } from "#validator/app";
+import { CommandError, loadNode, type NodeSetup } from "#config";
+import { loadState, openHistory, type History } from "#validator/drivers";
 import { openTable } from "#io";
 import type { Table } from "#ports";
-import { CommandError } from "./command-error.ts";
-import { explainStart } from "./explain-start.ts";
+import { explainStart } from "#runtime";
 
 export interface ExportOptions {
   readonly home: string;

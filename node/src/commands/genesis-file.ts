@@ -2,9 +2,8 @@
 import { readFileSync } from "node:fs";
 import { ChainError, textFromFile } from "@pyralog/chain/base";
 import { parseGenesis } from "@pyralog/chain/types";
-import { checkGenesis } from "#app";
-import { homePaths, requireNodeHome } from "#config";
-import { CommandError } from "./command-error.ts";
+import { checkGenesis } from "#validator/app";
+import { CommandError, homePaths, requireNodeHome } from "#config";
 
 /** @throws CommandError `GENESIS_UNUSABLE` */
 export function readGenesisFile(path: string, named: string): string {

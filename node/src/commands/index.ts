@@ -4,14 +4,13 @@
  * called, so that the small ones stay fast.
  */
 import type { RotateOptions } from "./change-agent.ts";
-import type { ThreadWorld } from "./cluster/run-thread.ts";
+import type { StartOptions, ThreadWorld } from "#runtime";
 import type { ExportOptions } from "./export.ts";
 import type { MemberOptions } from "./cluster/change-members.ts";
 import type { PartitionOptions } from "./cluster/change-partitions.ts";
 import type { RestoreOptions } from "./cluster/restore.ts";
 import type { InitOptions } from "./init.ts";
 import type { UpgradePlan } from "./plan-upgrade.ts";
-import type { StartOptions } from "./start.ts";
 import type { StatusOptions } from "./status.ts";
 
 export type {
@@ -25,16 +24,16 @@ export type {
   UpgradePlan,
 };
 
-export { programVersion } from "./program-version.ts";
+export { programVersion } from "#config";
 
 export async function start(options: StartOptions): Promise<void> {
-  const verb = await import("./start.ts");
+  const verb = await import("#runtime");
   return verb.start(options);
 }
 
 /** In the thread of a cluster, for whoever starts a node in a world of its own. */
 export async function runClusterThread(world: ThreadWorld): Promise<void> {
-  const thread = await import("./cluster/run-thread.ts");
+  const thread = await import("#runtime");
   return thread.runThread(world);
 }
 

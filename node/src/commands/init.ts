@@ -1,8 +1,9 @@
 /** Makes the home of a node: of a new chain with this one validator, or of a chain to join. */
 import { dirname, join } from "node:path";
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
-import { genesisAppState, genesisConsensusParams } from "#app";
+import { genesisAppState, genesisConsensusParams } from "#validator/app";
 import {
+  CommandError,
   ConfigError,
   createHome,
   createNodeKey,
@@ -11,7 +12,6 @@ import {
   loadUpgrades,
   type ValidatorKey,
 } from "#config";
-import { CommandError } from "./command-error.ts";
 import { problemInGenesis, readGenesisFile } from "./genesis-file.ts";
 
 export interface InitOptions {

@@ -3,7 +3,7 @@
  * of them needs the same file before that height comes.
  */
 import { createHeight } from "@pyralog/chain/types";
-import { checkGenesis, missingUpgrades } from "#app";
+import { checkGenesis, missingUpgrades } from "#validator/app";
 import { ConfigError, heightSigned, loadNode, saveUpgrades, type Mistake } from "#config";
 
 export interface UpgradePlan {

@@ -1,5 +1,4 @@
-import { loadConfig, requireNodeHome, textFromTcpAddress } from "#config";
-import { CommandError } from "./command-error.ts";
+import { CommandError, loadConfig, requireNodeHome, textFromTcpAddress } from "#config";
 
 export interface StatusOptions {
   readonly home: string;

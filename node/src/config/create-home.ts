@@ -3,7 +3,7 @@ import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, writeFileSync } 
 import { dirname } from "node:path";
 import { AssertionFailure } from "@pyralog/chain/base";
 import type { Disk } from "#ports";
-import { SignStore } from "#storage";
+import { SignStore } from "#validator/signer";
 import { createAgentKey, jsonFromAgentKey, type AgentKey } from "./agent-key.ts";
 import { ConfigError } from "./config-error.ts";
 import { homePaths } from "./home.ts";

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from "node:fs";
 import { decodeSignRecord } from "@pyralog/chain/consensus";
-import { signRecordIn } from "#storage";
+import { signRecordIn } from "#validator/signer";
 
 /** The height at which the key of that record signed last; zero before its first signature. */
 export function heightSigned(signRecord: string): bigint {

@@ -72,3 +72,5 @@ export {
   type PeerAddress,
   type TcpAddress,
 } from "./values.ts";
+export { CommandError } from "./command-error.ts";
+export { programVersion } from "./program-version.ts";

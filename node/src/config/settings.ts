@@ -17,8 +17,8 @@ import {
 } from "./setting.ts";
 import {
   gasPricesFromConfig,
-  logFormatFromText,
   hostNameFromText,
+  logFormatFromText,
   logLevelsFromText,
   peersFromText,
   tcpAddressFromText,

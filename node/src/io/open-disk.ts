@@ -3,8 +3,7 @@ import { constants } from "node:fs";
 import { open, readdir, readFile, rename, unlink, type FileHandle } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { assert } from "@pyralog/chain/base";
-import type { Disk, DiskFile } from "#ports";
-import { PortError } from "#ports";
+import { PortError, type Disk, type DiskFile } from "#ports";
 import { makeDirectories, syncDirectory } from "./durable-directory.ts";
 import { errorCodeOf, portErrorFrom } from "./port-error-from.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { clientUrlsOf, hostNamesOf } from "../../src/commands/cluster/client-urls.ts";
+import { clientUrlsOf, hostNamesOf } from "../../src/runtime/cluster/client-urls.ts";
 
 const alone = { clientUrls: [], hostNames: [], certFile: "", members: [] };
 const members = [

@@ -4,10 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { base64FromBytes } from "@pyralog/chain/base";
-import { checkGenesis } from "@pyralog/node/app";
-import { init, showNodeId, showValidator, status, validateConfig } from "@pyralog/node/commands";
-import { ConfigError, homePaths, loadNode } from "@pyralog/node/config";
-import { signRecordPath } from "@pyralog/node/drivers";
+import { checkGenesis } from "#validator/app";
+import { init, showNodeId, showValidator, status, validateConfig } from "#commands";
+import { ConfigError, homePaths, loadNode } from "#config";
+import { signRecordPath } from "#validator/drivers";
 
 describe("pyralogd's verbs on a home", () => {
   let home = "";

@@ -7,10 +7,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { replicaError } from "@pyralog/chain/replica";
-import { checkGenesis } from "@pyralog/node/app";
-import { init, planUpgrade } from "@pyralog/node/commands";
-import { ConfigError, homePaths, loadNode, type HomePaths } from "@pyralog/node/config";
-import { explainStart } from "../../src/commands/explain-start.ts";
+import { checkGenesis } from "#validator/app";
+import { init, planUpgrade } from "#commands";
+import { ConfigError, homePaths, loadNode, type HomePaths } from "#config";
+import { explainStart } from "../../src/runtime/explain-start.ts";
 
 const archive = fileURLToPath(
   new URL("../../../testnet/vectors/homes/282f229.tar.gz", import.meta.url),

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { homePaths, tomlFromSettings, type HomePaths } from "@pyralog/node/config";
+import { homePaths, tomlFromSettings, type HomePaths } from "#config";
 
 /** A node's home in a temporary folder with initial settings; `files` replaces or adds some. */
 export function aHome(files: Readonly<Partial<Record<keyof HomePaths, string>>> = {}): {

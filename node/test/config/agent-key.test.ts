@@ -3,14 +3,14 @@ import { readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
 import { createNativeCrypto, secp256k1Address } from "@pyralog/chain/crypto";
-import { importAgent, rotateAgent, showAgent } from "@pyralog/node/commands";
+import { importAgent, rotateAgent, showAgent } from "#commands";
 import {
   createAgentKey,
   lineFromMistake,
   loadAgentKey,
   saveAgentKey,
   type AgentKey,
-} from "@pyralog/node/config";
+} from "#config";
 import { aHome } from "./a-home.ts";
 
 const crypto = createNativeCrypto();

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { checkConfig, checkNode, type Mistake } from "@pyralog/node/config";
+import { checkConfig, checkNode, type Mistake } from "#config";
 import {
   authority,
   clientCertificate,

@@ -12,7 +12,7 @@ import {
   lineFromMistake,
   loadNodeKey,
   loadValidatorKey,
-} from "@pyralog/node/config";
+} from "#config";
 import { aHome } from "./a-home.ts";
 
 const removals: (() => void)[] = [];

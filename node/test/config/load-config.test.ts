@@ -14,7 +14,7 @@ import {
   tomlFromSettings,
   type Config,
   type Mistake,
-} from "@pyralog/node/config";
+} from "#config";
 import { aHome } from "./a-home.ts";
 
 const removals: (() => void)[] = [];

@@ -10,7 +10,7 @@ import {
   jsonFromValidatorKey,
   loadNode,
   type Mistake,
-} from "@pyralog/node/config";
+} from "#config";
 import { aHome } from "./a-home.ts";
 
 const removals: (() => void)[] = [];

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { textFromLine } from "@pyralog/node/log";
+import { textFromLine } from "#log";
 
 const time = Date.UTC(2030, 0, 2, 3, 4, 5, 6);
 const lineOf = (facts: object): string =>

@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { Interface } from "ethers";
 
 const compiled: { readonly abi: object[]; readonly bytecode: string } = JSON.parse(
-  readFileSync(new URL("../../../node/test/ethereum/token.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../node/test/api/ethereum/token.json", import.meta.url), "utf8"),
 );
 const abi = new Interface(compiled.abi);
 

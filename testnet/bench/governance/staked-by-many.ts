@@ -1,7 +1,7 @@
 /** A chain in memory of which many people own a part: genesis says who delegated. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { bech32FromBytes, sha256 } from "@pyralog/chain/crypto";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import { aPerson, aValidator, genesisParts, type Person } from "@pyralog/testnet/kit";
 import { operatorOf, StakedChain, unit } from "../../../governance/test/a-staked-chain.ts";
 

@@ -7,7 +7,7 @@ import {
   createAddress,
   type Address,
 } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 import { validatorPublicKeyJson, type ValidatorKey } from "@pyralog/node/config";
 import { createSenders, type Sender } from "../network/senders.ts";
 

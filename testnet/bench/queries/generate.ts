@@ -5,7 +5,7 @@
 import { finish } from "@pyralog/chain/base";
 import { authQueryWires, baseAccountWire } from "@pyralog/chain/codec";
 import { createHeight, parseGenesis } from "@pyralog/chain/types";
-import { createApplication } from "@pyralog/node/app";
+import { createApplication } from "@pyralog/node/validator/app";
 import {
   createHome,
   createNodeKey,
@@ -13,7 +13,7 @@ import {
   homePaths,
   type Overrides,
 } from "@pyralog/node/config";
-import { loadState, openNode, type Node } from "@pyralog/node/drivers";
+import { loadState, openNode, type Node } from "@pyralog/node/validator/drivers";
 import { loadCrypto, openDisk, openTable, systemClock, systemTimers } from "@pyralog/node/io";
 import { noMetrics, type Table, type Wire } from "@pyralog/node/ports";
 import { genesisText, type Accounts } from "./accounts.ts";

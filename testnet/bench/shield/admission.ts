@@ -12,7 +12,7 @@ import { noMetrics, type ProofChecker } from "@pyralog/node/ports";
 import { SimWorld } from "../../src/simulator/ports/index.ts";
 import { aPerson, funds, genesisParts, type Person } from "@pyralog/testnet/kit";
 import { fee, once, PooledChain } from "../../../circuits/test/shielded/a-pool.ts";
-import { MempoolDriver } from "../../../node/src/drivers/mempool-driver.ts";
+import { MempoolDriver } from "../../../node/src/validator/drivers/mempool-driver.ts";
 import { median } from "../measure.ts";
 
 const payers = 200;

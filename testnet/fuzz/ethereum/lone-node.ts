@@ -8,15 +8,15 @@ import { join } from "node:path";
 import { bytesFromText, emptyBytes } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
 import { consensusParamsDefault, createHeight, createTime } from "@pyralog/chain/types";
-import { createApplication, genesisAppState } from "@pyralog/node/app";
-import { loadState, openNode, signRecordPath, type Node } from "@pyralog/node/drivers";
+import { createApplication, genesisAppState } from "@pyralog/node/validator/app";
+import { loadState, openNode, signRecordPath, type Node } from "@pyralog/node/validator/drivers";
 import { openDisk, openTable, systemClock, systemTimers } from "@pyralog/node/io";
 import { noMetrics, type Log, type ObservedWire, type Timers } from "@pyralog/node/ports";
-import { SignStore } from "@pyralog/node/storage";
+import { SignStore } from "@pyralog/node/validator/signer";
 import { aValidator, carol, chainId, crypto, genesisParts } from "@pyralog/testnet/kit";
-import { createEthereumView } from "../../../node/src/commands/ethereum/create-view.ts";
-import { createBackend } from "../../../node/src/commands/node-backend.ts";
-import { createEthereum } from "../../../node/src/ethereum/ethereum-server.ts";
+import { createEthereumView } from "../../../node/src/api/ethereum/views/create-view.ts";
+import { createBackend } from "../../../node/src/runtime/node-backend.ts";
+import { createEthereum } from "../../../node/src/api/ethereum/ethereum-server.ts";
 
 export interface LoneNode {
   /** The answer to a request body. */

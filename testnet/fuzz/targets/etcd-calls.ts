@@ -1,7 +1,8 @@
 /** A valid request for each method of the data port that takes fields. */
 import { bytesFromText as text } from "@pyralog/chain/base";
 import { bytes, etcd, int64, message, optional, type Message } from "@pyralog/chain/codec";
-import { memberIdOf, requestLimits } from "@pyralog/node/cluster";
+import { memberIdOf } from "@pyralog/node/cluster/machine";
+import { requestLimits } from "@pyralog/node/cluster/mvcc";
 
 export interface Call {
   readonly path: string;

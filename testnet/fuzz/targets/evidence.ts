@@ -17,9 +17,9 @@ import {
   positionAt,
   someEvidence,
 } from "../../../chain/test/evidence/some-evidence.ts";
-import { evidence as argument } from "../../../node/src/rpc/evidence-argument.ts";
-import { firstJsonValue } from "../../../node/src/rpc/go-json.ts";
-import { RpcError } from "../../../node/src/rpc/rpc-error.ts";
+import { evidence as argument } from "../../../node/src/api/comet/evidence-argument.ts";
+import { firstJsonValue } from "../../../node/src/api/comet/go-json.ts";
+import { RpcError } from "../../../node/src/api/http/rpc-error.ts";
 import { atDoor } from "../at-door.ts";
 import type { Target } from "../target.ts";
 

@@ -1,7 +1,7 @@
 /** A genesis document of anybody: read and run on nothing, or refused with what is wrong where. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { consensusParamsDefault, genesisToJson, parseGenesis } from "@pyralog/chain/types";
-import { checkGenesis, genesisAppState } from "@pyralog/node/app";
+import { checkGenesis, genesisAppState } from "@pyralog/node/validator/app";
 import { aValidatorSet } from "../../../chain/test/types/values.ts";
 import { genesisParts } from "@pyralog/testnet/kit";
 import { aGenesis } from "../../test/scenarios/a-genesis.ts";

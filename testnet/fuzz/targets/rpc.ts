@@ -1,9 +1,9 @@
 /** Bodies and paths from any client: each has an answer, and it is JSON. */
 import { bytesFromText } from "@pyralog/chain/base";
 import type { Timers } from "@pyralog/node/ports";
-import { takeFromQuery } from "../../../node/src/rpc/params.ts";
-import { requestsFromBody } from "../../../node/src/rpc/request.ts";
-import { errorToText } from "../../../node/src/rpc/response.ts";
+import { takeFromQuery } from "../../../node/src/api/comet/params.ts";
+import { requestsFromBody } from "../../../node/src/api/comet/request.ts";
+import { errorToText } from "../../../node/src/api/http/response.ts";
 import { assertForeseen, createRpc, type Rpc } from "../an-rpc.ts";
 import type { Target } from "../target.ts";
 

@@ -1,7 +1,11 @@
 /** Bytes of a transaction from anybody: the pool has a code for them, and so has a block. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { alice, bob, carol, Chain, coins, sendMessage } from "@pyralog/testnet/kit";
-import { members, multisigAddress, multisigned } from "../../../node/test/app/a-multisig.ts";
+import {
+  members,
+  multisigAddress,
+  multisigned,
+} from "../../../node/test/validator/app/a-multisig.ts";
 import type { Target } from "../target.ts";
 
 const inputsPerChain = 1_000;

@@ -7,7 +7,8 @@ import { decodeSignRecord, decodeWalEntry, encodeWalEntry } from "@pyralog/chain
 import { decodeChainState } from "@pyralog/chain/replica";
 import { createHeight, createRound, decodeBlock, encodeBlock } from "@pyralog/chain/types";
 import type { Disk, DiskFile } from "@pyralog/node/ports";
-import { SignStore, Wal } from "@pyralog/node/storage";
+import { SignStore } from "@pyralog/node/validator/signer";
+import { Wal } from "@pyralog/node/validator/stores";
 import { aBlock } from "../../../chain/test/consensus/a-block.ts";
 import { aProposal, aVote, someValidators } from "../../../chain/test/consensus/some-validators.ts";
 import { atDoor } from "../at-door.ts";

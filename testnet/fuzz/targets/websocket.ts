@@ -4,9 +4,9 @@ import { IncomingMessage } from "node:http";
 import { Socket } from "node:net";
 import { bytesFromText, concatBytes } from "@pyralog/chain/base";
 import type { Timers } from "@pyralog/node/ports";
-import { HeldForClients } from "../../../node/src/rpc/held-for-clients.ts";
-import { replyToFrame } from "../../../node/src/rpc/frame.ts";
-import { SocketDoor } from "../../../node/src/rpc/socket-door.ts";
+import { ClientMemory } from "../../../node/src/api/http/client-memory.ts";
+import { replyToFrame } from "../../../node/src/api/comet/frame.ts";
+import { WebSocketHandler } from "../../../node/src/api/http/websocket-handler.ts";
 import { assertForeseen, clock, createRpc, type Rpc } from "../an-rpc.ts";
 import type { Target } from "../target.ts";
 
@@ -31,18 +31,18 @@ class Wire extends Duplex {
 }
 
 interface World {
-  readonly door: SocketDoor;
+  readonly door: WebSocketHandler;
   readonly rpc: Rpc;
 }
 
 function aWorld(): World {
   const rpc = createRpc(timers);
   const { dispatcher, subscriptions, log } = rpc;
-  const door = new SocketDoor({
+  const door = new WebSocketHandler({
     replyTo: (text, client) => replyToFrame(dispatcher, { text, client }),
     left: (client) => subscriptions.drop(client),
     bodyBytesMax,
-    held: new HeldForClients(),
+    held: new ClientMemory(),
     clock,
     timers,
     log,

@@ -5,22 +5,22 @@
 import { randomInt } from "node:crypto";
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { enterIntoLedger, presentCommit } from "./ledger.ts";
-import { soakCluster } from "./soak-cluster.ts";
-import { soakCorruption } from "./soak-corruption.ts";
-import { soakEndToEnd } from "./soak-e2e.ts";
-import { soakFailpoints } from "./soak-failpoints.ts";
-import { soakFlood } from "./soak-flood.ts";
-import { soakFuzz } from "./soak-fuzz.ts";
-import { soakKills } from "./soak-kills.ts";
-import { soakLeaders } from "./soak-leaders.ts";
-import { soakLong } from "./soak-long.ts";
-import { soakPlanted } from "./soak-planted.ts";
-import { soakPowerCuts } from "./soak-powercut.ts";
-import { soakProperties } from "./soak-properties.ts";
-import { soakSimulator } from "./soak-sim.ts";
-import { soakStake } from "./soak-stake.ts";
-import { soakSync } from "./soak-sync.ts";
-import { soakTwins } from "./soak-twins.ts";
+import { soakCluster } from "./soak/cluster.ts";
+import { soakCorruption } from "./soak/corruption.ts";
+import { soakEndToEnd } from "./soak/e2e.ts";
+import { soakFailpoints } from "./soak/failpoints.ts";
+import { soakFlood } from "./soak/flood.ts";
+import { soakFuzz } from "./soak/fuzz.ts";
+import { soakKills } from "./soak/kills.ts";
+import { soakLeaders } from "./soak/leaders.ts";
+import { soakLong } from "./soak/long.ts";
+import { soakPlanted } from "./soak/planted.ts";
+import { soakPowerCuts } from "./soak/powercut.ts";
+import { soakProperties } from "./soak/properties.ts";
+import { soakSimulator } from "./soak/sim.ts";
+import { soakStake } from "./soak/stake.ts";
+import { soakSync } from "./soak/sync.ts";
+import { soakTwins } from "./soak/twins.ts";
 
 export interface SoakOptions {
   readonly seed: number;

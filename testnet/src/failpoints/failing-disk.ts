@@ -1,6 +1,6 @@
 /** A disk that names every write and sync of the node's logs and its sign record. */
 import { decodeSignRecord } from "@pyralog/chain/consensus";
-import { signRecordPath } from "@pyralog/node/drivers";
+import { signRecordPath } from "@pyralog/node/validator/drivers";
 import type { Disk, DiskFile } from "@pyralog/node/ports";
 import type { FailingDeed } from "./names.ts";
 import type { Trap } from "./trap.ts";

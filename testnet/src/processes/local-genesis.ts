@@ -2,7 +2,7 @@
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
 import { bech32FromBytes, bytesFromBech32 } from "@pyralog/chain/crypto";
 import { createAddress, parseGenesis } from "@pyralog/chain/types";
-import { checkGenesis, genesisAppState, genesisConsensusParams } from "@pyralog/node/app";
+import { checkGenesis, genesisAppState, genesisConsensusParams } from "@pyralog/node/validator/app";
 import { validatorPublicKeyJson, type AgentKey, type ValidatorKey } from "@pyralog/node/config";
 import { mergePatch, type JsonValue } from "./merge-patch.ts";
 import { NetworkError } from "./network-error.ts";

@@ -3,7 +3,7 @@
  * learns, and gets its vote when it has caught up. Writes go on all the while.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { withMembers, type MemberClient } from "@pyralog/node/etcd";
+import { withMembers, type MemberClient } from "@pyralog/node/api/etcd";
 import { GrpcError } from "@pyralog/grpc";
 import { NetworkError } from "./network-error.ts";
 import { createNodeHome, refuseTakenPorts } from "./new-home.ts";

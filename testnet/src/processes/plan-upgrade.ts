@@ -6,7 +6,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Upgrade } from "@pyralog/chain/execution";
 import { createHeight, parseGenesis } from "@pyralog/chain/types";
-import { missingUpgrades } from "@pyralog/node/app";
+import { missingUpgrades } from "@pyralog/node/validator/app";
 import {
   heightSigned,
   homePaths,

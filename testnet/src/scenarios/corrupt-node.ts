@@ -7,7 +7,7 @@ import { cpSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Prng } from "@pyralog/chain/base";
 import { homePaths } from "@pyralog/node/config";
-import { signRecordPath } from "@pyralog/node/drivers";
+import { signRecordPath } from "@pyralog/node/validator/drivers";
 import { logPath } from "#processes";
 import { hurtFile } from "./corrupt-disk.ts";
 import type { Fleet } from "./fleet.ts";

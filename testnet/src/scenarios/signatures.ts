@@ -22,7 +22,8 @@ import {
 } from "@pyralog/chain/types";
 import { homePaths, loadValidatorKey } from "@pyralog/node/config";
 import { loadCrypto, openDisk } from "@pyralog/node/io";
-import { SignStore, Wal } from "@pyralog/node/storage";
+import { SignStore } from "@pyralog/node/validator/signer";
+import { Wal } from "@pyralog/node/validator/stores";
 import { DoubleSign } from "#checkers";
 
 /** What one node's disk held. */

@@ -11,10 +11,11 @@ import {
   encodeValidatorSet,
   type Height,
 } from "@pyralog/chain/types";
-import { loadState, signRecordPath } from "@pyralog/node/drivers";
+import { loadState, signRecordPath } from "@pyralog/node/validator/drivers";
 import { openDisk, openTable } from "@pyralog/node/io";
 import type { Table } from "@pyralog/node/ports";
-import { BlockStore, SignStore, StateStore, Wal } from "@pyralog/node/storage";
+import { BlockStore, StateStore, Wal } from "@pyralog/node/validator/stores";
+import { SignStore } from "@pyralog/node/validator/signer";
 
 export interface StoredChain {
   readonly digests: ReadonlyMap<string, string>;

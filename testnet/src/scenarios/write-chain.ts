@@ -21,12 +21,12 @@ import {
 import type { Crypto } from "@pyralog/chain/crypto";
 import { assert, defined, emptyBytes } from "@pyralog/chain/base";
 import { makeBlock, nextHeight } from "@pyralog/chain/replica";
-import { createApplication } from "@pyralog/node/app";
+import { createApplication } from "@pyralog/node/validator/app";
 import { homePaths, loadValidatorKey, type ValidatorKey } from "@pyralog/node/config";
-import { loadState, openNode, type Node } from "@pyralog/node/drivers";
+import { loadState, openNode, type Node } from "@pyralog/node/validator/drivers";
 import { loadCrypto, openDisk, openTable, systemClock, systemTimers } from "@pyralog/node/io";
 import { noMetrics, type Wire } from "@pyralog/node/ports";
-import { Wal } from "@pyralog/node/storage";
+import { Wal } from "@pyralog/node/validator/stores";
 import type { Fleet } from "./fleet.ts";
 
 const versionsMax = 100;

@@ -24,7 +24,7 @@ import {
   isBlock,
   validatorAddress,
 } from "@pyralog/chain/types";
-import type { Node } from "@pyralog/node/drivers";
+import type { Node } from "@pyralog/node/validator/drivers";
 import type { WirePeer } from "@pyralog/node/ports";
 import type { CountedCoins, HeldStake, Measured, Pieces } from "#checkers";
 import { simDenom } from "./sim-genesis.ts";

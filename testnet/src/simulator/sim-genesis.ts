@@ -13,7 +13,7 @@ import {
   type JsonObject,
   type PublicKey,
 } from "@pyralog/chain/types";
-import { genesisAppState } from "@pyralog/node/app";
+import { genesisAppState } from "@pyralog/node/validator/app";
 
 export interface SimAccount {
   readonly secretKey: Uint8Array;

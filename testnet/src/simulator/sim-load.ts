@@ -1,7 +1,7 @@
 /** A client: sends from funded accounts to one another, some of them wrong, to whichever node. */
 import type { Prng } from "@pyralog/chain/base";
 import type { Crypto } from "@pyralog/chain/crypto";
-import type { Node } from "@pyralog/node/drivers";
+import type { Node } from "@pyralog/node/validator/drivers";
 import { sendMessage, signTx } from "@pyralog/wallet-cli/client";
 import { accountOf } from "./node-contents.ts";
 import { simChainId, simDenom, simGasPrice, type SimAccount } from "./sim-genesis.ts";

@@ -9,7 +9,7 @@ import {
   type GenesisDocument,
   type Time,
 } from "@pyralog/chain/types";
-import { createApplication } from "@pyralog/node/app";
+import { createApplication } from "@pyralog/node/validator/app";
 import {
   loadBlockTime,
   loadState,
@@ -17,7 +17,7 @@ import {
   signRecordPath,
   type Node,
   type NodeEvent,
-} from "@pyralog/node/drivers";
+} from "@pyralog/node/validator/drivers";
 import {
   noMetrics,
   PortError,
@@ -25,7 +25,8 @@ import {
   type Timers,
   type WirePeer,
 } from "@pyralog/node/ports";
-import { SignStore, StorageError } from "@pyralog/node/storage";
+import { SignStore } from "@pyralog/node/validator/signer";
+import { StorageError } from "@pyralog/node/storage";
 import { Violation } from "#checkers";
 import { createLiarWire, type LiarOptions } from "./byzantine/index.ts";
 import { coinsOf, lastDecided, stakesOf } from "./node-contents.ts";

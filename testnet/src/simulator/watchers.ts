@@ -15,7 +15,7 @@ import {
   type ValidatorSet,
   type Vote,
 } from "@pyralog/chain/types";
-import type { CommittedBlock, NodeEvent } from "@pyralog/node/drivers";
+import type { CommittedBlock, NodeEvent } from "@pyralog/node/validator/drivers";
 import {
   Accountability,
   Agreement,

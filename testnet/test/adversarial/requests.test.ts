@@ -3,11 +3,11 @@ import assert from "node:assert/strict";
 import { isKeyName } from "@pyralog/wallet-cli/keystore";
 import { parseGenesis } from "@pyralog/chain/types";
 import { describe, it } from "mocha";
-import { Door, errorOf } from "../../../node/test/rpc/door.ts";
-import { MemoryChain } from "../../../node/test/rpc/memory-chain.ts";
-import { createRoutes } from "../../../node/src/rpc/routes.ts";
-import { endpointsPage } from "../../../node/src/rpc/endpoints-page.ts";
-import { requestsFromBody } from "../../../node/src/rpc/request.ts";
+import { Door, errorOf } from "../../../node/test/api/comet/door.ts";
+import { MemoryChain } from "../../../node/test/api/comet/memory-chain.ts";
+import { createRoutes } from "../../../node/src/api/comet/routes.ts";
+import { endpointsPage } from "../../../node/src/api/comet/endpoints-page.ts";
+import { requestsFromBody } from "../../../node/src/api/comet/request.ts";
 
 function aDoor(): Door {
   return new Door(new MemoryChain().backend);

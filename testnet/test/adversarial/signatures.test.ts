@@ -15,7 +15,7 @@ import {
   nested,
   signedBy,
   type Multisig,
-} from "../../../node/test/app/a-multisig.ts";
+} from "../../../node/test/validator/app/a-multisig.ts";
 import {
   bytesFrom,
   derFrom,

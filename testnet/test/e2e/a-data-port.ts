@@ -1,6 +1,6 @@
 /** The data port in this process, over a cluster of one member in memory. */
 import { setImmediate } from "node:timers/promises";
-import { createEtcdServer, type EtcdServerOptions } from "@pyralog/node/etcd";
+import { createEtcdServer, type EtcdServerOptions } from "@pyralog/node/api/etcd";
 import { LoneCluster } from "../kit/lone-cluster.ts";
 
 export interface DataPort {

@@ -8,8 +8,8 @@ import { connect } from "node:net";
 import { createInterface } from "node:readline";
 import { text } from "node:stream/consumers";
 import { connect as connectTls } from "node:tls";
-import { ClusterError } from "@pyralog/node/cluster";
-import type { TlsFiles } from "@pyralog/node/etcd";
+import { ClusterError } from "@pyralog/node/cluster/mvcc";
+import type { TlsFiles } from "@pyralog/node/api/grpc";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { aDataPort, watchesAre, type DataPort } from "./a-data-port.ts";
 import {

@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, compareBytes, refused } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, type PartitionControl } from "@pyralog/node/cluster";
-import { createEtcdServer, type EtcdServer } from "@pyralog/node/etcd";
+import { ClusterError } from "@pyralog/node/cluster/mvcc";
+import type { PartitionControl } from "@pyralog/node/cluster/machine";
+import { createEtcdServer, type EtcdServer } from "@pyralog/node/api/etcd";
 import {
   deleteRecords,
   exitCodes,

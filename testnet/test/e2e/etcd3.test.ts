@@ -1,5 +1,5 @@
 /** Another's client, npm's `etcd3` over grpc-js, on our data API. */
-import { createEtcdServer, type EtcdServer } from "@pyralog/node/etcd";
+import { createEtcdServer, type EtcdServer } from "@pyralog/node/api/etcd";
 import { Etcd3, type IOptions } from "etcd3";
 import { afterEach, beforeEach, describe } from "mocha";
 import { LoneCluster } from "../kit/lone-cluster.ts";

@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
-import { checkGenesis } from "@pyralog/node/app";
+import { checkGenesis } from "@pyralog/node/validator/app";
 import { exportState, init, validateGenesis } from "@pyralog/node/commands";
 import { homePaths, loadNode } from "@pyralog/node/config";
 import { createRpc, fetchBalances, fetchStatus, type Coin } from "@pyralog/wallet-cli/client";

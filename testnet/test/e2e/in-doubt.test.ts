@@ -1,10 +1,14 @@
 /** The wallet's commands for in-doubt transactions, against a data port in this process. */
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
-import { createEtcdServer, type EtcdServer } from "@pyralog/node/etcd";
+import { createEtcdServer, type EtcdServer } from "@pyralog/node/api/etcd";
 import { listInDoubt, resolveInDoubt } from "@pyralog/wallet-cli/commands";
-import { putInside } from "../../../node/test/cluster/a-cluster.ts";
-import { aHeight, anOutcome, aPart } from "../../../node/test/cluster/across/a-height.ts";
+import { putInside } from "../../../node/test/cluster/mvcc/a-cluster.ts";
+import {
+  aHeight,
+  anOutcome,
+  aPart,
+} from "../../../node/test/cluster/machine/cross-cluster/a-height.ts";
 import { aWallet, type Wallet } from "../../../wallet-cli/test/commands/a-wallet.ts";
 import { LoneCluster } from "../kit/lone-cluster.ts";
 

@@ -9,12 +9,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { framed } from "@pyralog/grpc";
-import {
-  createEtcdServer,
-  createIdServer,
-  openOutside,
-  type TlsSettings,
-} from "@pyralog/node/etcd";
+import { createEtcdServer, createIdServer } from "@pyralog/node/api/etcd";
+import { openExternal } from "@pyralog/node/cluster/external-etcd";
+import type { TlsSettings } from "@pyralog/node/api/grpc";
 import { systemClock } from "@pyralog/node/io";
 import { afterEach, describe, it } from "mocha";
 import { LoneCluster } from "../kit/lone-cluster.ts";
@@ -27,8 +24,8 @@ import {
   serverKey,
 } from "./tls-certificates.ts";
 
-type Options = Parameters<typeof openOutside>[0];
-type Outside = Awaited<ReturnType<typeof openOutside>>;
+type Options = Parameters<typeof openExternal>[0];
+type Outside = Awaited<ReturnType<typeof openExternal>>;
 type Refusal = readonly [status: number, message: string] | undefined;
 
 const prefix = "/pyralog/";
@@ -76,7 +73,7 @@ describe("an etcd that runs elsewhere", () => {
     said.length = 0;
     // A second passes between two looks.
     let lateMs = 0;
-    const outside = await openOutside({
+    const outside = await openExternal({
       access: { endpoints, prefix, tls: noCertificates, user: undefined, ...access },
       node: { id: "12D3node", name: "c0n0", address: "127.0.0.1:26656" },
       clock: { now: () => systemClock.now(), monotonicMs: () => lateMs },

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { request } from "node:http";
 import { connect, type Socket } from "node:net";
 import { systemClock, systemTimers } from "@pyralog/node/io";
-import { createMetrics, createMetricsServer } from "@pyralog/node/rpc";
+import { createMetrics, createMetricsServer } from "@pyralog/node/runtime";
 import { after, afterEach, before, describe, it } from "mocha";
 import { WebSocket } from "ws";
 import { RawSocket, type Frame } from "./raw-socket.ts";

@@ -1,8 +1,9 @@
 /** The RPC on a loopback port over a chain in memory, for programs that need a socket. */
 import { systemClock, systemTimers } from "@pyralog/node/io";
-import { createRpcServer, type RpcServer, type RpcSettings } from "@pyralog/node/rpc";
+import { createRpcServer } from "@pyralog/node/api/comet";
+import type { RpcServer, RpcSettings } from "@pyralog/node/api/http";
 import { WebSocket } from "ws";
-import { MemoryChain } from "../../../node/test/rpc/memory-chain.ts";
+import { MemoryChain } from "../../../node/test/api/comet/memory-chain.ts";
 
 const settings: RpcSettings = {
   listen: { host: "127.0.0.1", port: 0 },

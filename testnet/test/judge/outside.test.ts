@@ -10,7 +10,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { homePaths } from "@pyralog/node/config";
-import { openOutside } from "@pyralog/node/etcd";
+import { openExternal } from "@pyralog/node/cluster/external-etcd";
 import { systemClock, systemTimers } from "@pyralog/node/io";
 import { findEtcd } from "#processes";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
@@ -154,11 +154,11 @@ describe(`etcd with certificates and users${missing}`, function () {
   });
 
   const open = async (
-    access: Partial<Parameters<typeof openOutside>[0]["access"]> = {},
+    access: Partial<Parameters<typeof openExternal>[0]["access"]> = {},
   ): Promise<string> => {
     const defaults = { endpoints: [`https://${original.endpoint}`], prefix: "/pyralog/" };
     try {
-      const outside = await openOutside({
+      const outside = await openExternal({
         access: { ...defaults, tls: own, user: undefined, ...access },
         node: { id: "12D3node", name: "c0n0", address: "127.0.0.1:26656" },
         clock: systemClock,

@@ -23,7 +23,7 @@ import {
   type TxResult,
   type ValidatorUpdate,
 } from "@pyralog/chain/types";
-import { createApplication, genesisAppState, type GenesisParts } from "@pyralog/node/app";
+import { createApplication, genesisAppState, type GenesisParts } from "@pyralog/node/validator/app";
 import { BaseAccount } from "cosmjs-types/cosmos/auth/v1beta1/auth";
 import { QueryAccountRequest, QueryAccountResponse } from "cosmjs-types/cosmos/auth/v1beta1/query";
 import { QueryBalanceRequest, QueryBalanceResponse } from "cosmjs-types/cosmos/bank/v1beta1/query";

@@ -1,7 +1,7 @@
 /** The genesis of the kit's chains, valid by default. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import type { GenesisParts } from "@pyralog/node/app";
+import type { GenesisParts } from "@pyralog/node/validator/app";
 import { alice, aPerson, bob, carol, crypto } from "./people.ts";
 
 export const chainId = "test-1";

@@ -4,14 +4,12 @@
  */
 import { etcd } from "@pyralog/chain/codec";
 import { assert, ok, refused, type Result } from "@pyralog/chain/base";
+import { ClusterError, LeaseClock, type ClusterErrorCode } from "@pyralog/node/cluster/mvcc";
 import {
-  ClusterError,
   KeyValueMachine,
-  LeaseClock,
   type ClusterBackend,
-  type ClusterErrorCode,
   type MemberChange,
-} from "@pyralog/node/cluster";
+} from "@pyralog/node/cluster/machine";
 
 type Proposed = ReturnType<ClusterBackend["propose"]>;
 type Changed = ReturnType<ClusterBackend["changeMembers"]>;

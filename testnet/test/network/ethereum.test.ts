@@ -7,7 +7,7 @@ import { after, before, describe, it } from "mocha";
 import { createPublicClient, createWalletClient, defineChain, http, parseAbi } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
 import { bytesFromHex } from "@pyralog/chain/base";
-import { token } from "../../../node/test/ethereum/a-port.ts";
+import { token } from "../../../node/test/api/ethereum/a-port.ts";
 import type { LocalNetwork } from "../e2e/a-local-network.ts";
 import { sharedNetwork } from "./shared-network.ts";
 

@@ -1,8 +1,8 @@
 /** Bugs in a cluster's side of transactions across clusters. */
 import type { PlantedBug } from "./planted-bug.ts";
 
-const machine = "node/src/cluster/across/across.ts";
-const judge = "node/src/cluster/across/judge-part.ts";
+const machine = "node/src/cluster/machine/cross-cluster/cross-cluster-state.ts";
+const judge = "node/src/cluster/machine/cross-cluster/check-part.ts";
 const fires = ["ATOMICITY", "LIVENESS", "DIVERGED", "LINEARIZABILITY", "WRITE_LOST"];
 
 export const acrossBugs: readonly PlantedBug[] = [
@@ -25,7 +25,7 @@ export const acrossBugs: readonly PlantedBug[] = [
     mistake: "a condition is taken for settled once it was looked at",
     edits: [
       {
-        file: "node/src/cluster/across/written-ranges.ts",
+        file: "node/src/cluster/machine/cross-cluster/written-ranges.ts",
         find: "[...txn.compare.map(rangeOf), ...writtenBy(txn.success)]",
         replace: "[...writtenBy(txn.success)]",
       },
@@ -39,7 +39,7 @@ export const acrossBugs: readonly PlantedBug[] = [
     mistake: "a new leader begins with the first height, and the log trusts it",
     edits: [
       {
-        file: "node/src/federation/federation.ts",
+        file: "node/src/federation/cross-cluster/machine/participant.ts",
         find: "this.#next = (state.height ?? 0n) + 1n;",
         replace: "this.#next = 1n;",
       },
@@ -58,7 +58,7 @@ export const acrossBugs: readonly PlantedBug[] = [
     mistake: "transactions across clusters are kept apart from one another alone",
     edits: [
       {
-        file: "node/src/cluster/machine.ts",
+        file: "node/src/cluster/machine/machine.ts",
         find: " ??\n      this.across.checkFree(request);",
         replace: ";",
       },
@@ -122,7 +122,7 @@ export const acrossBugs: readonly PlantedBug[] = [
     mistake: "a new leader knows only the transactions that came while it led",
     edits: [
       {
-        file: "node/src/federation/federation.ts",
+        file: "node/src/federation/cross-cluster/machine/participant.ts",
         find: "this.#open = new Set(state.waiting().map(({ part }) => part.id));",
         replace: "this.#open = new Set();",
       },
@@ -136,7 +136,7 @@ export const acrossBugs: readonly PlantedBug[] = [
     mistake: "the next height is counted from the one after the last",
     edits: [
       {
-        file: "node/src/federation/federation.ts",
+        file: "node/src/federation/cross-cluster/machine/participant.ts",
         find: "this.#next = (state.height ?? 0n) + 1n;",
         replace: "this.#next = (state.height ?? 0n) + 2n;",
       },

@@ -116,7 +116,7 @@ export const chainBugs: readonly PlantedBug[] = [
     mistake: "a sequence that was used already is taken once more",
     edits: [
       {
-        file: "chain/src/execution/ante.ts",
+        file: "chain/src/execution/tx/ante.ts",
         find: "if (signer.sequence < account.sequence || signer.sequence > expected) {",
         replace: "if (signer.sequence > expected) {",
       },
@@ -187,7 +187,7 @@ export const chainBugs: readonly PlantedBug[] = [
         replace: "    this.#unanswered = 0;",
       },
       {
-        file: "chain/src/execution/propose.ts",
+        file: "chain/src/execution/block/propose.ts",
         find: '    if (fate !== "taken") continue;\n',
         replace: "",
       },

@@ -7,7 +7,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the index that the leader told is taken for reached",
     edits: [
       {
-        file: "node/src/drivers/cluster/read-rounds.ts",
+        file: "node/src/cluster/drivers/read-rounds.ts",
         find: "if (round?.index === undefined || round.index > index) return;",
         replace: "if (round?.index === undefined || index < 0) return;",
       },
@@ -21,12 +21,12 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the saved state names the entry before its last one",
     edits: [
       {
-        file: "node/src/drivers/cluster/saved-state.ts",
+        file: "node/src/cluster/drivers/saved-state.ts",
         find: "const about = { ...place, ",
         replace: "const about = { ...place, index: Math.max(1, place.index - 1), ",
       },
       {
-        file: "node/src/cluster/machine.ts",
+        file: "node/src/cluster/machine/machine.ts",
         find: '    assert(entry.index > this.#appliedIndex, "entries come once and in order");\n',
         replace: "",
       },
@@ -42,7 +42,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     name: "acknowledges entries before they are synced",
     mistake: "the answer does not wait for the disk",
     edits: [
-      { file: "node/src/drivers/cluster/group.ts", find: "    await synced;\n", replace: "" },
+      { file: "node/src/cluster/drivers/group.ts", find: "    await synced;\n", replace: "" },
     ],
     harness: {
       kind: "cluster",
@@ -64,7 +64,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "only keys are taken for the state",
     edits: [
       {
-        file: "node/src/drivers/cluster/state-transfer.ts",
+        file: "node/src/cluster/drivers/state-transfer.ts",
         find: "    piece.keys.push(key);\n",
         replace:
           '    if (new TextDecoder().decode(key).includes("lease/")) continue;\n    piece.keys.push(key);\n',
@@ -82,7 +82,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the compacted revision is taken for gone, though it can still be read",
     edits: [
       {
-        file: "node/src/cluster/watches.ts",
+        file: "node/src/cluster/mvcc/watches.ts",
         find: "    if (watch.position < compactRevision) return",
         replace:
           "    if (watch.position === compactRevision) watch.position++;\n    if (watch.position < compactRevision) return",
@@ -97,7 +97,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the history is read at the change, not before it",
     edits: [
       {
-        file: "node/src/cluster/watches.ts",
+        file: "node/src/cluster/mvcc/watches.ts",
         find: "const version = history.at(main - 1);",
         replace: "const version = history.at(main);",
       },
@@ -111,14 +111,14 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "whoever is no candidate looks after the leases",
     edits: [
       {
-        file: "node/src/drivers/cluster/leader-duties.ts",
+        file: "node/src/cluster/drivers/leader-duties.ts",
         find: 'if (role !== "leader") {',
         replace: 'if (role === "candidate") {',
       },
       {
-        file: "node/src/drivers/cluster/leader-duties.ts",
-        find: "this.#group.order({ leaseRevoke: { id } })",
-        replace: "this.#group.propose({ leaseRevoke: { id } })",
+        file: "node/src/cluster/drivers/leader-duties.ts",
+        find: "this.#group.order({ leaseRevoke: { id }, decidedAt })",
+        replace: "this.#group.propose({ leaseRevoke: { id }, decidedAt })",
       },
     ],
     harness: { kind: "cluster", fixed: { faults: [] } },
@@ -130,7 +130,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the leader's clock is taken for what is agreed",
     edits: [
       {
-        file: "node/src/drivers/cluster/leader-duties.ts",
+        file: "node/src/cluster/drivers/leader-duties.ts",
         find: "return this.#awaitEnd(lease);",
         replace: "return 0n;",
       },
@@ -143,7 +143,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     name: "takes a key with a lease that it has left",
     mistake: "a key that is written anew hangs on both leases",
     edits: [
-      { file: "node/src/cluster/lessor.ts", find: "    others?.delete(key);\n", replace: "" },
+      { file: "node/src/cluster/mvcc/lessor.ts", find: "    others?.delete(key);\n", replace: "" },
     ],
     harness: { kind: "cluster", fixed: { faults: [] } },
     fires: ["LINEARIZABILITY", "WATCH", "DIVERGED", "MEMBER_FAILED"],
@@ -154,7 +154,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "only known members are written to",
     edits: [
       {
-        file: "node/src/drivers/cluster/links.ts",
+        file: "node/src/cluster/drivers/links.ts",
         find: "members.list().length === 0 ? speaker : members.nodeOf(to)",
         replace: "members.nodeOf(to) ?? (to < 0 ? speaker : undefined)",
       },
@@ -168,7 +168,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "the saved state names the entry before its last one",
     edits: [
       {
-        file: "node/src/cluster/partitions.ts",
+        file: "node/src/cluster/partitions/partitions.ts",
         find: "({ ...group, ...place })",
         replace: "({ ...group, ...place, index: Math.max(1, place.index - 1) })",
       },
@@ -185,7 +185,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     mistake: "a group is taken for over as soon as the next one begins",
     edits: [
       {
-        file: "node/src/drivers/cluster/partition-groups.ts",
+        file: "node/src/cluster/drivers/partition-groups.ts",
         find: "const isOver = state.partitions.group(number) === undefined;",
         replace: "const isOver = state.partitions.list().some(({ next }) => next > number);",
       },

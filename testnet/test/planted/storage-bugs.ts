@@ -25,7 +25,7 @@ export const storageBugs: readonly PlantedBug[] = [
     mistake: "the swap is reported as done while its sync is still under way",
     edits: [
       {
-        file: "node/src/storage/sign-store.ts",
+        file: "node/src/validator/signer/sign-store.ts",
         find: "await this.#file.sync();\n    this.#present = next;",
         replace: "void this.#file.sync().catch(() => undefined);\n    this.#present = next;",
       },
@@ -42,12 +42,12 @@ export const storageBugs: readonly PlantedBug[] = [
     mistake: "a crash between the two leaves an application that is ahead of the blocks",
     edits: [
       {
-        file: "node/src/drivers/consensus-driver.ts",
+        file: "node/src/validator/drivers/consensus-driver.ts",
         find: "    await this.#executor.save(decided);\n",
         replace: "",
       },
       {
-        file: "node/src/drivers/consensus-driver.ts",
+        file: "node/src/validator/drivers/consensus-driver.ts",
         find: "    await this.#executor.apply(decided);\n",
         replace:
           "    await this.#executor.apply(decided);\n    await this.#executor.save(decided);\n",
@@ -63,14 +63,14 @@ export const storageBugs: readonly PlantedBug[] = [
     mistake: "every segment of the WAL but the newest is taken for covered",
     edits: [
       {
-        file: "node/src/storage/wal.ts",
+        file: "node/src/validator/stores/wal.ts",
         find: "await this.#log.removeBefore(marker.segment - 1);",
         replace: "await this.#log.removeBefore(this.#log.segments.last);",
       },
     ],
     harness: {
       kind: "test",
-      file: "node/test/storage/wal.test.ts",
+      file: "node/test/validator/stores/wal.test.ts",
       title: "deletes no segment that a replay from the kept height needs",
       because:
         "a node keeps the height that it has just ended, whose mark is in the newest segment; " +

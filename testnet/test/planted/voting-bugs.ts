@@ -143,7 +143,7 @@ export const votingBugs: readonly PlantedBug[] = [
     mistake: "after a restart the key is used as if it had never signed",
     edits: [
       {
-        file: "node/src/drivers/signer.ts",
+        file: "node/src/validator/signer/signer.ts",
         find: "this.#record = recordOf(present);",
         replace: "this.#record = nil;",
       },

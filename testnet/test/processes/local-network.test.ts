@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { checkGenesis } from "@pyralog/node/app";
+import { checkGenesis } from "@pyralog/node/validator/app";
 import { homePaths, loadNode } from "@pyralog/node/config";
 import { Keystore } from "@pyralog/wallet-cli/keystore";
 import { fillKeystore } from "../../src/processes/dev-accounts.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { createHeight } from "@pyralog/chain/types";
-import { checkGenesis } from "@pyralog/node/app";
+import { checkGenesis } from "@pyralog/node/validator/app";
 import { homePaths, loadNode, saveUpgrades } from "@pyralog/node/config";
 import { Keystore } from "@pyralog/wallet-cli/keystore";
 import { fillKeystore, loadDevAccounts } from "../../src/processes/dev-accounts.ts";

@@ -19,7 +19,8 @@ import {
 } from "@pyralog/chain/types";
 import { createHome, createNodeKey, createValidatorKey, homePaths } from "@pyralog/node/config";
 import { openDisk } from "@pyralog/node/io";
-import { SignStore, Wal } from "@pyralog/node/storage";
+import { SignStore } from "@pyralog/node/validator/signer";
+import { Wal } from "@pyralog/node/validator/stores";
 import { Signatures } from "@pyralog/testnet/scenarios";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import {

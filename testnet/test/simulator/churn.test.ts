@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import type { TxResult } from "@pyralog/chain/types";
-import { anEvent, aTxResult, aValidatorSet } from "../../../node/test/storage/a-chain.ts";
+import { anEvent, aTxResult, aValidatorSet } from "../../../node/test/validator/stores/a-chain.ts";
 import { burntIn, Churn } from "../../src/simulator/churn.ts";
 
 const nothing = { events: [], txResults: [] };

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { createHeight } from "@pyralog/chain/types";
-import { BlockStore, StateStore } from "@pyralog/node/storage";
-import { aTxResult, aValidatorSet, someResults } from "../../../node/test/storage/a-chain.ts";
+import { BlockStore, StateStore } from "@pyralog/node/validator/stores";
+import {
+  aTxResult,
+  aValidatorSet,
+  someResults,
+} from "../../../node/test/validator/stores/a-chain.ts";
 import { Quiescence, Violation } from "#checkers";
 import { piecesOfHeight } from "../../src/simulator/node-contents.ts";
 import { SimWorld } from "../../src/simulator/ports/index.ts";

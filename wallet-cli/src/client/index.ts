@@ -5,11 +5,11 @@
 export { broadcastTx } from "./broadcast-tx.ts";
 export { ClientError, type ClientErrorCode } from "./client-error.ts";
 export { expectedSequence } from "./expected-sequence.ts";
-export { fetchAccount, type ChainAccount } from "./fetch-account.ts";
-export { fetchAcross, fetchAnswerFee } from "./fetch-across.ts";
-export { fetchBalances, type Coin } from "./fetch-balances.ts";
-export { fetchBlocks, type BlockSummary } from "./fetch-blocks.ts";
-export { fetchChain, type Chain, type Denomination } from "./fetch-chain.ts";
+export { fetchAccount, type ChainAccount } from "./queries/fetch-account.ts";
+export { fetchAcross, fetchAnswerFee } from "./queries/fetch-across.ts";
+export { fetchBalances, type Coin } from "./queries/fetch-balances.ts";
+export { fetchBlocks, type BlockSummary } from "./queries/fetch-blocks.ts";
+export { fetchChain, type Chain, type Denomination } from "./queries/fetch-chain.ts";
 export { ethereumResultWire, type ContractLog } from "./contract-wires.ts";
 export {
   callContract,
@@ -17,13 +17,13 @@ export {
   fetchContract,
   fetchContractTerms,
   type ContractCall,
-} from "./fetch-contracts.ts";
-export { fetchPeerCount } from "./fetch-peer-count.ts";
-export { fetchRound, type Round } from "./fetch-round.ts";
-export { fetchPool, fetchTransfers } from "./fetch-shielded.ts";
-export { fetchStatus, type NodeStatus } from "./fetch-status.ts";
-export { fetchValidatorAddresses, fetchVotingPowers } from "./fetch-validators.ts";
-export { fetchPowerRules, fetchRecentSigners, type PowerRules } from "./fetch-voting.ts";
+} from "./queries/fetch-contracts.ts";
+export { fetchPeerCount } from "./queries/fetch-peer-count.ts";
+export { fetchRound, type Round } from "./queries/fetch-round.ts";
+export { fetchPool, fetchTransfers } from "./queries/fetch-shielded.ts";
+export { fetchStatus, type NodeStatus } from "./queries/fetch-status.ts";
+export { fetchValidatorAddresses, fetchVotingPowers } from "./queries/fetch-validators.ts";
+export { fetchPowerRules, fetchRecentSigners, type PowerRules } from "./queries/fetch-voting.ts";
 export { findTx, type FoundTx } from "./find-tx.ts";
 export { queryApp, type Query } from "./query-app.ts";
 export { createRpc, type Rpc } from "./rpc.ts";
@@ -41,7 +41,7 @@ export {
   fetchValidators,
   type Leaving,
   type Position,
-} from "./fetch-stake.ts";
+} from "./queries/fetch-stake.ts";
 export {
   fetchProposal,
   fetchProposals,
@@ -49,8 +49,8 @@ export {
   tryProposal,
   fetchVotingRules,
   type Tried,
-} from "./fetch-gov.ts";
-export { fetchAdmission, fetchClusters } from "./fetch-clusters.ts";
+} from "./queries/fetch-gov.ts";
+export { fetchAdmission, fetchClusters } from "./queries/fetch-clusters.ts";
 export { dataMethods } from "./data-methods.ts";
 export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";

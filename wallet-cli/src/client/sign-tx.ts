@@ -11,7 +11,7 @@ import {
   txRawWire,
   type Any,
 } from "@pyralog/chain/codec";
-import type { Coin } from "./fetch-balances.ts";
+import type { Coin } from "./queries/fetch-balances.ts";
 
 /** Everything about a transaction but its signature. */
 export interface TxDraft {

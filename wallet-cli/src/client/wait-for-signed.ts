@@ -1,5 +1,5 @@
-import { fetchAccount } from "./fetch-account.ts";
-import { fetchStatus } from "./fetch-status.ts";
+import { fetchAccount } from "./queries/fetch-account.ts";
+import { fetchStatus } from "./queries/fetch-status.ts";
 import { findTx, type FoundTx } from "./find-tx.ts";
 import type { Rpc } from "./rpc.ts";
 import { ClientError } from "./client-error.ts";

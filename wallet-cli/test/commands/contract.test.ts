@@ -18,7 +18,7 @@ import {
 import { WholeChain } from "../client/a-whole-chain.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
-const token = fileURLToPath(new URL("../../../node/test/ethereum/token.json", import.meta.url));
+const token = fileURLToPath(new URL("../../../node/test/api/ethereum/token.json", import.meta.url));
 const made = ["Test Token", "TST", "1000"];
 /** Keeps what it is paid, and answers nothing. */
 const purse = "0x6001600c60003960016000f300";

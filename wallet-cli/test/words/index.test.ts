@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { knownMessage } from "#words";
-import { createNetwork } from "../../../node/src/app/compose.ts";
+import { createNetwork } from "../../../node/src/validator/app/compose.ts";
 
 describe("the wallet's words", () => {
   it("know every message of every module", () => {

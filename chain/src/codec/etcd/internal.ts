@@ -82,12 +82,12 @@ export const outsideOperationWire = message("pyralog.cluster.OutsideOperation", 
 export type OutsideOperation = MessageValue<typeof outsideOperationWire>;
 
 /** Writes that were ordered elsewhere; each sequence of a source takes effect once. */
-export const outsideWritesWire = message("pyralog.cluster.OutsideWrites", {
+export const outsideWritesWire = message("pyralog.cluster.ExternalWrites", {
   source: string(1),
   sequence: uint64(2),
   operations: repeated(3, outsideOperationWire),
 });
-export type OutsideWrites = MessageValue<typeof outsideWritesWire>;
+export type ExternalWrites = MessageValue<typeof outsideWritesWire>;
 
 /** Numbers for the leader of a term to hand out. */
 const reserveIdsWire = message("pyralog.cluster.ReserveIds", {

@@ -9,7 +9,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { sha256 } from "@pyralog/chain/crypto";
 import { acrossWires, sealPart } from "@pyralog/chain/modules";
 import { createHeight, type JsonObject } from "@pyralog/chain/types";
-import { createNetwork } from "../../../../node/src/app/compose.ts";
+import { createNetwork } from "../../../../node/src/validator/app/compose.ts";
 import {
   alice,
   aPerson,

@@ -3,9 +3,7 @@
  * everything. While authentication is off, so may everybody.
  */
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError } from "../errors.ts";
-import { keyRange, type KeyRange } from "../key-range.ts";
-import { RangeUnion } from "../range-union.ts";
+import { ClusterError, keyRange, RangeUnion, type KeyRange } from "#cluster/mvcc";
 import { root, type AuthState } from "./auth-state.ts";
 
 /** As a request's header names it; without a name, and at revision zero, it is nobody. */

@@ -4,7 +4,7 @@
  */
 import { bytesFromText, compareBytes, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { MachineStore } from "../machine-store.ts";
+import type { MachineStore } from "#cluster/mvcc";
 
 const enabledName = "auth/enabled";
 const revisionName = "auth/revision";

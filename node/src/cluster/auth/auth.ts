@@ -4,9 +4,7 @@
  */
 import { ok, refused, textFromBytes, type Result } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { ClusterError } from "../errors.ts";
-import type { MachineStore } from "../machine-store.ts";
-import type { AuthResponse } from "../outcome.ts";
+import { ClusterError, type AuthResponse, type MachineStore } from "#cluster/mvcc";
 import { Access, nobody, type Identity } from "./access.ts";
 import { AuthState, root } from "./auth-state.ts";
 import { checkAccess } from "./request-access.ts";

@@ -1,7 +1,7 @@
 /** What a request touches, held against what whoever sends it may do. */
 import { emptyBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { ClusterError } from "../errors.ts";
+import type { ClusterError } from "#cluster/mvcc";
 import type { Access, Identity } from "./access.ts";
 
 /** Who may read and write which keys: users by their roles, accounts of the chain by grants. */

@@ -8,8 +8,7 @@ import {
   type Result,
 } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { requestLimits } from "../check-request.ts";
-import { ClusterError } from "../errors.ts";
+import { ClusterError, requestLimits } from "#cluster/mvcc";
 import { root, type AuthState } from "./auth-state.ts";
 import { done } from "./users.ts";
 

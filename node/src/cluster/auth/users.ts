@@ -1,8 +1,7 @@
 /** Changes of users, as the log orders them. Passwords come hashed. */
 import { bytesFromText, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { requestLimits } from "../check-request.ts";
-import { ClusterError } from "../errors.ts";
+import { ClusterError, requestLimits } from "#cluster/mvcc";
 import { root, type AuthState } from "./auth-state.ts";
 import { removeTokensOf } from "./tokens.ts";
 

@@ -3,15 +3,15 @@ import { readFileSync } from "node:fs";
 import { textFromFile } from "@pyralog/chain/base";
 import { GrpcError, signedIn, type GrpcClientOptions } from "@pyralog/grpc";
 import {
+  CommandError,
   loadConfig,
   requireNodeHome,
   tcpAddressFromText,
   textFromTcpAddress,
   type Config,
 } from "#config";
-import { CommandError } from "../command-error.ts";
 import { clientTls, type TlsFlags } from "./client-tls.ts";
-import { refuseOutside } from "./refuse-outside.ts";
+import { refuseExternal } from "./refuse-external.ts";
 
 const everywhere = /^(?:0\.0\.0\.0|::)$/;
 
@@ -41,7 +41,7 @@ export async function askCluster<Value>(
   const { home, endpoint, user: name } = access;
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
-  if (endpoint === undefined) refuseOutside(config, access.instead);
+  if (endpoint === undefined) refuseExternal(config, access.instead);
   const server = serverOf(config, access);
   try {
     if (name === undefined) return await work(server);

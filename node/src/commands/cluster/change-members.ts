@@ -1,8 +1,7 @@
 /** `pyralogd cluster member …`: asks the running node's own data API. */
-import { peerFromUrl, peerUrl } from "#cluster";
-import { peersFromText, textFromPeerAddress, textFromTcpAddress } from "#config";
-import { withMembers, type MemberClient } from "#etcd";
-import { CommandError } from "../command-error.ts";
+import { peerFromUrl, peerUrl } from "#cluster/machine";
+import { CommandError, peersFromText, textFromPeerAddress, textFromTcpAddress } from "#config";
+import { withMembers, type MemberClient } from "#api/etcd";
 import { askCluster, type ClusterAccess } from "./ask-cluster.ts";
 import { memberIn } from "./member-in.ts";
 import { textFromMembers } from "./text-from-members.ts";

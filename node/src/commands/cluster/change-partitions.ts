@@ -1,8 +1,8 @@
 /** `pyralogd cluster partition …`: asks the running node's own data API. */
 import { bytesFromText } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { withMembers, withPartitions, type PartitionClient } from "#etcd";
-import { CommandError } from "../command-error.ts";
+import { withMembers, withPartitions, type PartitionClient } from "#api/etcd";
+import { CommandError } from "#config";
 import { askCluster, type ClusterAccess } from "./ask-cluster.ts";
 import { memberIn } from "./member-in.ts";
 import { textFromPartitions } from "./text-from-partitions.ts";

@@ -1,7 +1,7 @@
 /** TLS for the `pyralogd cluster` commands: from their flags, else from the home's settings. */
 import { readFileSync } from "node:fs";
 import { createSecureContext, type ConnectionOptions } from "node:tls";
-import { CommandError } from "../command-error.ts";
+import { CommandError } from "#config";
 
 /** Paths of PEM files. */
 export interface TlsFlags {

@@ -1,6 +1,6 @@
 import type { etcd } from "@pyralog/chain/codec";
-import { memberIdOf } from "#cluster";
-import { CommandError } from "../command-error.ts";
+import { memberIdOf } from "#cluster/machine";
+import { CommandError } from "#config";
 
 /** By its id as `list` prints it or by its node id; by its name only if neither matches. */
 export function memberIn(members: readonly etcd.Member[], wanted: string): etcd.Member {

@@ -4,8 +4,9 @@ import { createReadStream, existsSync, readdirSync, renameSync, rmSync, statSync
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { equalBytes } from "@pyralog/chain/base";
-import { memberIdOf, peerUrl } from "#cluster";
+import { memberIdOf, peerUrl } from "#cluster/machine";
 import {
+  CommandError,
   ConfigError,
   homePaths,
   loadConfig,
@@ -14,12 +15,11 @@ import {
   textFromTcpAddress,
   type Config,
 } from "#config";
-import { BackupError, loadIdEpoch, restoreState } from "#drivers";
+import { BackupError, loadIdEpoch, restoreState } from "#cluster/drivers";
 import { openTable } from "#io";
-import { epochMax } from "#obelisk";
+import { epochMax } from "#cluster/obelisk";
 import { PortError } from "#ports";
-import { CommandError } from "../command-error.ts";
-import { refuseOutside } from "./refuse-outside.ts";
+import { refuseExternal } from "./refuse-external.ts";
 
 export interface RestoreOptions {
   readonly home: string;
@@ -49,7 +49,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   const { home, file } = options;
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
-  refuseOutside(config, () => `use etcd's own command: etcdutl snapshot restore ${file}`);
+  refuseExternal(config, () => `use etcd's own command: etcdutl snapshot restore ${file}`);
   const epochAsked = epochFromText(options.minIdEpoch ?? "1");
   const size = await verifiedSize(file);
   const place = join(homePaths(home).data, "cluster");

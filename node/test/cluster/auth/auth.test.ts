@@ -5,7 +5,7 @@ import { describe, it } from "mocha";
 import type { Identity } from "../../../src/cluster/auth/access.ts";
 import { Auth } from "../../../src/cluster/auth/auth.ts";
 import { tokenLimits } from "../../../src/cluster/auth/tokens.ts";
-import { Notes } from "../../../src/cluster/machine-store.ts";
+import { Notes } from "../../../src/cluster/mvcc/machine-store.ts";
 
 type Request = Partial<etcd.InternalRaftRequest>;
 

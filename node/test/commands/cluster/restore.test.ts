@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { concatBytes } from "@pyralog/chain/base";
 import { init, restoreCluster } from "#commands";
-import { ACluster, put } from "../../drivers/cluster/a-cluster.ts";
+import { ACluster, put } from "../../cluster/drivers/a-cluster.ts";
 
 /** As `etcdctl snapshot save` writes it. */
 async function aBackup(): Promise<Uint8Array> {

@@ -4,9 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
-import { tableKeyBytesMax } from "#cluster";
+import { tableKeyBytesMax } from "#cluster/mvcc";
 import { openTable } from "#io";
-import { GroupTable } from "#storage";
+import { GroupTable } from "#cluster/stores";
 
 const prng = createPrng(1);
 

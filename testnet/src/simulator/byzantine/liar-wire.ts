@@ -11,7 +11,7 @@ import {
   voteSignBytes,
   type BlockId,
 } from "@pyralog/chain/types";
-import type { Node } from "@pyralog/node/drivers";
+import type { Node } from "@pyralog/node/validator/drivers";
 import {
   messageBytesMax,
   type ObservedWire,

@@ -3,8 +3,8 @@
  * it was not told may have happened or not.
  */
 import { createPrng, type Prng } from "@pyralog/chain/base";
-import { ClusterError } from "@pyralog/node/cluster";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import { ClusterError } from "@pyralog/node/cluster/mvcc";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import type { KeysAnswer, KeysRequest, KeyWrite } from "#checkers";
 import { drawFrom } from "./draw-from.ts";
 import type { Recorder } from "./recorder.ts";

@@ -1,6 +1,6 @@
 /** What goes wrong in a simulated cluster: one thing after the other, each with its end. */
 import { createPrng, type Prng } from "@pyralog/chain/base";
-import { memberIdOf } from "@pyralog/node/cluster";
+import { memberIdOf } from "@pyralog/node/cluster/machine";
 import { drawFrom } from "./draw-from.ts";
 import { changeMembership } from "./membership.ts";
 import type { ClusterFault, ClusterSeedOptions } from "./options.ts";

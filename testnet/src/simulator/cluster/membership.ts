@@ -1,7 +1,7 @@
 /** Adds a member as a learner, promotes it, removes one: whatever the cluster can take next. */
 import type { Prng } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { peerFromUrl, type MemberChange } from "@pyralog/node/cluster";
+import { peerFromUrl, type MemberChange } from "@pyralog/node/cluster/machine";
 import { drawFrom } from "./draw-from.ts";
 import { addressOf, type SimCluster } from "./sim-cluster.ts";
 

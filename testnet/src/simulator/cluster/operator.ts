@@ -1,6 +1,6 @@
 /** Splits the keys of a simulated cluster, and moves the leaders of its partitions. */
 import { bytesFromText, createPrng, type Prng } from "@pyralog/chain/base";
-import { memberIdOf } from "@pyralog/node/cluster";
+import { memberIdOf } from "@pyralog/node/cluster/machine";
 import { drawFrom } from "./draw-from.ts";
 import { splitsMax, type ClusterSeedOptions } from "./options.ts";
 import type { SimCluster } from "./sim-cluster.ts";

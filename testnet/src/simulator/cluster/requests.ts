@@ -1,8 +1,8 @@
 /** Requests of the model as etcd has them, and its answers as the model reads them. */
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { Outcome } from "@pyralog/node/cluster";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { Outcome } from "@pyralog/node/cluster/mvcc";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import type { KeysAnswer, KeysRequest, KeyWrite, SeenKey, WatchedEvent } from "#checkers";
 
 const { compareResult, compareTarget } = etcd;

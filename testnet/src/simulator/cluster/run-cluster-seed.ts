@@ -3,8 +3,8 @@
  * all that clients and watches were told must fit one history.
  */
 import { finish, textFromBytes } from "@pyralog/chain/base";
-import { memberIdOf } from "@pyralog/node/cluster";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import { memberIdOf } from "@pyralog/node/cluster/machine";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { checkAnswers, checkParts, etcdModel, violation, WatchHistory } from "#checkers";
 import { Client, groups } from "./client.ts";
 import { ClusterFaults } from "./faults.ts";

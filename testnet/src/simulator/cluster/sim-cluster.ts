@@ -1,8 +1,9 @@
 /** The members of one cluster on simulated ports: starts, ends and reaches them. */
 import { defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, memberIdOf, peerUrl } from "@pyralog/node/cluster";
-import { openMember, type ClusterMember } from "@pyralog/node/drivers";
+import { ClusterError } from "@pyralog/node/cluster/mvcc";
+import { memberIdOf, peerUrl } from "@pyralog/node/cluster/machine";
+import { openMember, type ClusterMember } from "@pyralog/node/cluster/drivers";
 import { violation } from "#checkers";
 import { SimWorld, type Crash, type SimPorts } from "../ports/index.ts";
 import type { ClusterSeedOptions } from "./options.ts";

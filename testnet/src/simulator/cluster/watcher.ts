@@ -1,7 +1,7 @@
 /** Watches a group of keys, or all, through one member after the other, and misses nothing. */
 import { createPrng, type Prng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { violation, type Watched, type WatchedBatch } from "#checkers";
 import { drawFrom } from "./draw-from.ts";
 import { eventFrom, rangeOf } from "./requests.ts";

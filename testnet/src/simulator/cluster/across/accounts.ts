@@ -4,7 +4,7 @@
  */
 import { bytesFromText, defined, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 
 export const accountsPerCluster = 3;
 export const initialBalance = 100;

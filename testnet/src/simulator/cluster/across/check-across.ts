@@ -1,6 +1,6 @@
 /** What must hold of several clusters and the transactions across them, once everything is over. */
 import { finish } from "@pyralog/chain/base";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { violation } from "#checkers";
 import { readHistory } from "../watcher.ts";
 import { accountsPrefix, gate, marksPrefix, sumOf, valuesIn, valuesOf } from "./accounts.ts";

@@ -2,7 +2,7 @@
  * What clients of single clusters were told while transactions changed several of them: each
  * cluster for itself must look as if one copy had answered one request after the other.
  */
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { checkAnswers, checkParts, etcdModel, violation, WatchHistory } from "#checkers";
 import { Client, groups } from "../client.ts";
 import { Recorder } from "../recorder.ts";

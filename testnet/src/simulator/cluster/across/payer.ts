@@ -4,7 +4,7 @@
  */
 import { createPrng, type Prng } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import type { ClusterMember } from "@pyralog/node/drivers";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { drawFrom } from "../draw-from.ts";
 import type { SimCluster } from "../sim-cluster.ts";
 import {

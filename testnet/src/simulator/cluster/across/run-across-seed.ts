@@ -4,8 +4,9 @@
  * happened in all its clusters or in none.
  */
 import { createPrng, type Prng } from "@pyralog/chain/base";
-import { memberIdOf } from "@pyralog/node/cluster";
-import type { ChainLink, ClusterMember } from "@pyralog/node/drivers";
+import { followChain, type ChainLink } from "@pyralog/node/federation/cross-cluster";
+import { memberIdOf } from "@pyralog/node/cluster/machine";
+import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import { violation } from "#checkers";
 import { SimWorld, type SimPorts } from "../../ports/index.ts";
 import { ClusterFaults } from "../faults.ts";
@@ -70,7 +71,7 @@ class AcrossRun {
     });
     this.#clusters = Array.from({ length: clusters }, (_, index) => {
       const opened = (member: ClusterMember, ports: SimPorts): void =>
-        member.follow(this.#linkFor(index, ports));
+        followChain(member, this.#linkFor(index, ports));
       const place = { world: this.world, prefix: `c${index}`, opened };
       return new SimCluster({ ...options.cluster, seed: seed + index, place });
     });

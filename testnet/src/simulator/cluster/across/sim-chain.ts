@@ -6,8 +6,8 @@ import { emptyBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { HeightNews } from "@pyralog/chain/modules";
 import { createAddress, type Address } from "@pyralog/chain/types";
-import type { PreparedPart } from "@pyralog/node/cluster";
-import type { HeightsRead, SubmittedPart } from "@pyralog/node/federation";
+import type { PreparedPart } from "@pyralog/node/cluster/machine";
+import type { HeightsRead, SubmittedPart } from "@pyralog/node/federation/cross-cluster";
 
 export interface Submission {
   /** By the number of the cluster. */

@@ -1,0 +1,34 @@
+/** The first thing that an upgrade's block does: new modules begin, others get their new form. */
+import type { Environment } from "../environment.ts";
+import type { Next } from "../environments.ts";
+import { GenesisNode } from "../genesis/genesis-node.ts";
+import type { BlockContext, GenesisContext } from "../module/module.ts";
+import type { UpgradeKeeper } from "../module/upgrades.ts";
+
+/** Whatever it throws stops the node: without it no later block can be right. */
+export function applyUpgrade(
+  context: BlockContext,
+  step: {
+    readonly environment: Environment;
+    readonly upgrade: Exclude<Next["upgrade"], undefined>;
+    readonly keeper: UpgradeKeeper;
+  },
+): void {
+  const { environment, upgrade, keeper } = step;
+  const { accounts, consensus } = environment.blocks.keepers;
+  const consensusParams = consensus.params(context.store);
+  const genesis: GenesisContext = Object.assign(context, {
+    validators: [],
+    consensusParams,
+    moduleAccounts: [],
+  });
+  for (const module of environment.modules) {
+    const before = upgrade.from.get(module.name);
+    if (before === environment.versions.get(module.name)) continue;
+    for (const account of module.accounts) accounts.claim(context.store, account);
+    if (before !== undefined) module.migrate?.(genesis, before);
+    else module.initGenesis(genesis, new GenesisNode(`app_state.${module.name}`, undefined));
+  }
+  keeper.writeVersions(context.store, environment.versions);
+  keeper.complete(context.store, upgrade);
+}

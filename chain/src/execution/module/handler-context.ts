@@ -1,0 +1,110 @@
+/**
+ * What a handler is given. It runs parts of its work so that they can fail alone, and messages that
+ * others carried: a proposal's, for one.
+ */
+import { ok, refused, type Result, type Work } from "#base";
+import type { LoudFailure } from "#abci";
+import type { Any } from "#codec";
+import type { Addresses } from "./addresses.ts";
+import type { Coins } from "./coins.ts";
+import type { Events } from "./events.ts";
+import { blockRefusalFrom, refusalFrom } from "./failures.ts";
+import type { GasMeter } from "../state/gas.ts";
+import type { BlockFacts, BoundMessage, Context, MessageType } from "./module.ts";
+import type { Overlay } from "../state/overlay.ts";
+import { refusals, TxError } from "./refusals.ts";
+import type { Store } from "../state/store.ts";
+
+export interface MessageTypes {
+  readonly addresses: Addresses;
+  readonly messages: ReadonlyMap<string, MessageType>;
+}
+
+/** @throws TxError `TX_DECODE` where no module knows the type, or whatever the type refuses. */
+export function bindMessage({ typeUrl, value }: Any, types: MessageTypes): BoundMessage {
+  const type = types.messages.get(typeUrl);
+  if (type === undefined) {
+    const detail = `unable to resolve type URL ${typeUrl.slice(0, 128)}`;
+    throw new TxError(refusals.TX_DECODE, detail);
+  }
+  return type.bind(value, types.addresses);
+}
+
+export interface HandlerSetup {
+  readonly block: BlockFacts;
+  readonly store: Store;
+  readonly gas: GasMeter;
+  readonly events: Events;
+  readonly fee?: Coins;
+  /** What the store writes to. */
+  readonly overlay: Overlay;
+  readonly types: MessageTypes;
+  readonly loud: LoudFailure[];
+  /** Whether a broken claim of ours is a refusal too: a block's own work has to go on. */
+  readonly isBlockWork: boolean;
+}
+
+export class HandlerContext implements Context {
+  readonly block: BlockFacts;
+  readonly store: Store;
+  readonly gas: GasMeter;
+  readonly events: Events;
+  readonly fee: Coins | undefined;
+  readonly #setup: HandlerSetup;
+
+  constructor(setup: HandlerSetup) {
+    this.block = setup.block;
+    this.store = setup.store;
+    this.gas = setup.gas;
+    this.events = setup.events;
+    this.fee = setup.fee;
+    this.#setup = setup;
+  }
+
+  bind(message: Any): BoundMessage {
+    const bound = bindMessage(message, this.#setup.types);
+    if (bound.admit === undefined && bound.owed === undefined) return bound;
+    // What it owes is asked for before the transaction is let in, and never again.
+    const detail = `${bound.typeUrl.slice(0, 128)} can stand in a transaction only`;
+    throw new TxError(refusals.INVALID_REQUEST, detail);
+  }
+
+  attempt<Value>(what: string, part: () => Value): Result<Value, TxError> {
+    const takeBack = this.#bookmark(what);
+    try {
+      return ok(part());
+    } catch (error) {
+      return refused(takeBack(error));
+    }
+  }
+
+  *attemptWork<Value>(what: string, part: Work<Value>): Work<Result<Value, TxError>> {
+    const takeBack = this.#bookmark(what);
+    try {
+      return ok(yield* part);
+    } catch (error) {
+      return refused(takeBack(error));
+    }
+  }
+
+  /** Returns to this point, and says what a failure means. */
+  #bookmark(what: string): (error: unknown) => TxError {
+    const { overlay } = this.#setup;
+    const [written, told] = [overlay.mark(), this.events.mark()];
+    return (error) => {
+      overlay.revert(written);
+      this.events.revert(told);
+      const refusal = this.#refusalFrom(error, what);
+      // Whoever goes on with an empty tank would use gas that nobody has paid for.
+      if (refusal.code === refusals.OUT_OF_GAS.code) throw refusal;
+      return refusal;
+    };
+  }
+
+  #refusalFrom(error: unknown, where: string): TxError {
+    const { isBlockWork, loud } = this.#setup;
+    return isBlockWork
+      ? blockRefusalFrom(error, { where, loud })
+      : refusalFrom(error, { where, loud });
+  }
+}

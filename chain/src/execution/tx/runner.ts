@@ -1,0 +1,283 @@
+/**
+ * Runs one transaction on an overlay: ante chain, then its messages, all or nothing. Whatever
+ * fails is taken back to the right mark; only what must stop the node leaves as an exception.
+ */
+import { ok, refused, type Result, type Work } from "#base";
+import type { LoudFailure, OwedProof } from "#abci";
+import type { Any, AuthParams } from "#codec";
+import type { ChainEvent, TxResult } from "#types";
+import { runAnte, type AnteMode, type AnteServices, type SequenceNext } from "./ante.ts";
+import { Events, type IsIndexed } from "../module/events.ts";
+import { refusalFrom } from "../module/failures.ts";
+import { GasMeter } from "../state/gas.ts";
+import { HandlerContext, type MessageTypes } from "../module/handler-context.ts";
+import { limits as executionLimits } from "../limits.ts";
+import type { BlockFacts, BoundMessage, Context } from "../module/module.ts";
+import type { Overlay } from "../state/overlay.ts";
+import { refusals, TxError } from "../module/refusals.ts";
+import { failed, formedResult, noGas, succeeded, type Gas } from "./results.ts";
+import { Store } from "../state/store.ts";
+import type { HashedTx, TransactionCache } from "./transaction-cache.ts";
+import type { Transaction } from "./transaction.ts";
+import type { FormedTransaction } from "./transaction-form.ts";
+import type { Verdicts } from "./verdicts.ts";
+
+export interface RunnerServices {
+  readonly transactions: TransactionCache;
+  readonly types: MessageTypes;
+  readonly ante: AnteServices;
+  readonly isIndexed: IsIndexed;
+  readonly verdicts: Verdicts;
+}
+
+/** What a block allows to each of its transactions. */
+export interface TxLimits {
+  /** The most gas that one may ask for. */
+  readonly gasMax: bigint;
+  /** The most gas of all together. */
+  readonly blockGasMax: bigint;
+  readonly params: AuthParams;
+}
+
+/** What the SDK answers for the gas that a simulated transaction asked for. */
+const unlimitedGas = 2n ** 64n - 1n;
+
+export interface RunOptions {
+  readonly overlay: Overlay;
+  readonly block: BlockFacts;
+  readonly mode: AnteMode;
+  readonly limits: TxLimits;
+  readonly loud: LoudFailure[];
+  /**
+   * Takes the proofs without a verdict. The transaction goes on as if they were valid: what it does
+   * counts for nothing before they are.
+   */
+  readonly owed: OwedProof[];
+  readonly sequenceNext?: SequenceNext;
+  /** The CPU units that are left for it; those of a whole block by default. */
+  readonly cpuMax?: bigint;
+}
+
+/** What became of one transaction. */
+export interface Ran {
+  readonly result: TxResult;
+  /** Whether the ante chain let it in: only then has it paid, and may it stand in a block. */
+  readonly isAdmitted: boolean;
+  readonly responses: readonly Any[];
+  /** Nothing where the bytes are none. */
+  readonly transaction: Transaction | undefined;
+  /** Only for a transaction in another form. If that did not fit: what it needs at least. */
+  readonly cpuUsed?: bigint;
+}
+
+/** One transaction under way. */
+interface Run extends Omit<RunOptions, "sequenceNext"> {
+  readonly sequenceNext: SequenceNext | undefined;
+  readonly transaction: Transaction;
+  readonly services: RunnerServices;
+  readonly gas: GasMeter;
+  readonly store: Store;
+  /** What it has told so far. */
+  readonly events: ChainEvent[];
+}
+
+export class Runner {
+  readonly #services: RunnerServices;
+
+  constructor(services: RunnerServices) {
+    this.#services = services;
+  }
+
+  /**
+   * Ante chain and messages.
+   * @yields while a transaction of another form waits
+   */
+  *run(tx: HashedTx, options: RunOptions): Work<Ran> {
+    const started = this.#start(tx, options);
+    if (started.kind === "refused") return started.error;
+    const run = started.value;
+    const mark = run.overlay.mark();
+    const ended = admit(run);
+    if (ended !== undefined) return ended;
+    if (run.mode === "deliver") this.#services.transactions.remember(tx, run.transaction);
+    const { formed } = run.transaction;
+    if (formed === undefined) return runMessages(run);
+    const { cpuMax = executionLimits.blockCpuMax } = options;
+    const ran = yield* runFormed(run, { formed, cpuMax });
+    if (ran.cpuUsed <= cpuMax) return ran;
+    run.overlay.revert(mark);
+    const error = new TxError(refusals.OUT_OF_GAS, "no block CPU left to run tx");
+    return { ...notRun(error), cpuUsed: ran.cpuUsed };
+  }
+
+  /** The ante chain alone, as for a pool. */
+  check(tx: HashedTx, options: RunOptions): Ran {
+    const started = this.#start(tx, options);
+    if (started.kind === "refused") return started.error;
+    const run = started.value;
+    return admit(run) ?? done(run, []);
+  }
+
+  /** Undefined if it does not decode. */
+  peek(tx: HashedTx): Transaction | undefined {
+    try {
+      return this.#services.transactions.decode(tx);
+    } catch {
+      // Running it tells what is wrong with it, and whom that must stop.
+      return undefined;
+    }
+  }
+
+  #start(tx: HashedTx, options: RunOptions): Result<Run, Ran> {
+    try {
+      const transaction = this.#services.transactions.decode(tx);
+      // Simulated work is nobody's to pay, so it ends where no transaction could go on.
+      const { overlay, mode, limits, sequenceNext } = options;
+      const gas = new GasMeter(mode === "simulate" ? limits.gasMax : transaction.fee.gasLimit);
+      const store = new Store(overlay, gas);
+      const services = this.#services;
+      return ok({ ...options, sequenceNext, transaction, services, gas, store, events: [] });
+    } catch (error) {
+      return refused(notRun(refusalFrom(error, { where: "decoding", loud: options.loud })));
+    }
+  }
+}
+
+/** One that was refused before anything of it ran. */
+export function notRun(error: TxError): Ran {
+  const result = failed({ error, gas: noGas, events: [] });
+  return { result, isAdmitted: false, responses: [], transaction: undefined };
+}
+
+/** The ante chain, or what stands for it: the end of the transaction where it is not let in. */
+function admit(run: Run): Ran | undefined {
+  const { transaction, mode, overlay, loud, sequenceNext } = run;
+  const { limits } = run;
+  const services = run.services.ante;
+  const mark = overlay.mark();
+  const context = contextOf(run, undefined);
+  const admission = transaction.admission ?? runAnte;
+  try {
+    admission({ transaction, context, mode, overlay, ...limits, services, sequenceNext });
+    for (const message of transaction.messages) checkProofs(message, { run, context });
+    return undefined;
+  } catch (error) {
+    overlay.revert(mark);
+    const refusal = refusalFrom(error, { where: "ante chain", loud });
+    run.events.length = 0;
+    return fell(run, { error: refusal, isAdmitted: false });
+  }
+}
+
+function checkProofs(
+  message: BoundMessage,
+  { run, context }: { readonly run: Run; readonly context: Context },
+): void {
+  if (message.owed === undefined) return;
+  const { coins: fee, gasLimit } = run.transaction.fee;
+  const { feeCollector } = run.services.ante;
+  const proofs = message.owed(context, { fee, gasLimit, feeCollector });
+  // Whoever simulates may have none yet.
+  if (run.mode === "simulate") return;
+  for (const proof of proofs) {
+    const isValid = run.services.verdicts.find(proof.id);
+    if (isValid === false) throw new TxError(refusals.PROOF_INVALID);
+    if (isValid === undefined) run.owed.push(proof);
+  }
+}
+
+function runMessages(run: Run): Ran {
+  const { transaction, overlay, loud, events } = run;
+  const mark = overlay.mark();
+  const eventsBefore = events.length;
+  const responses: Any[] = [];
+  for (const [index, message] of transaction.messages.entries()) {
+    try {
+      responses.push(runMessage(message, contextOf(run, index)));
+    } catch (error) {
+      overlay.revert(mark);
+      events.length = eventsBefore;
+      const refusal = refusalFrom(error, { where: message.typeUrl, loud });
+      const told = refusal.within(`failed to execute message; message index: ${index}`);
+      return fell(run, { error: told, isAdmitted: true });
+    }
+  }
+  return done(run, responses);
+}
+
+/**
+ * With its own gas and its own result; what it throws is a mistake of ours.
+ * @yields while it waits
+ */
+function* runFormed(
+  run: Run,
+  { formed, cpuMax }: { readonly formed: FormedTransaction; readonly cpuMax: bigint },
+): Work<Ran & { readonly cpuUsed: bigint }> {
+  const { transaction, overlay, loud, events } = run;
+  const mark = overlay.mark();
+  const eventsBefore = events.length;
+  const context = contextOf(run, undefined);
+  try {
+    const outcome = yield* formed.execute({ context, overlay, cpuMax });
+    const gas = { wanted: formed.gasLimit, used: outcome.gasUsed };
+    return {
+      result: formedResult(outcome, { gas, events }),
+      isAdmitted: true,
+      responses: [],
+      transaction,
+      cpuUsed: outcome.cpuUsed,
+    };
+  } catch (error) {
+    overlay.revert(mark);
+    events.length = eventsBefore;
+    const refusal = refusalFrom(error, { where: "a transaction of another form", loud });
+    run.gas.consume(Number(formed.gasLimit - run.gas.used), "failed run");
+    return { ...fell(run, { error: refusal, isAdmitted: true }), cpuUsed: formed.cpuMax };
+  }
+}
+
+function runMessage(message: BoundMessage, context: Context): Any {
+  announce(context, message);
+  return { typeUrl: message.responseTypeUrl, value: message.execute(context) };
+}
+
+/** One event of the message with all that searches combine: they match inside one event. */
+function announce(context: Context, message: BoundMessage): void {
+  const [sender] = message.signers;
+  context.events.emit("message", {
+    action: message.typeUrl,
+    sender: sender === undefined ? "" : context.block.addresses.text(sender),
+    module: message.module,
+  });
+}
+
+function contextOf(run: Run, messageIndex: number | undefined): Context {
+  const { block, store, gas, mode, overlay, loud } = run;
+  const isSilent = mode === "check" || mode === "recheck";
+  const events = isSilent ? Events.silent : eventsOf(run, messageIndex);
+  const { types } = run.services;
+  const isBlockWork = false;
+  const fee = run.transaction.fee.coins;
+  return new HandlerContext({ block, store, gas, events, fee, overlay, types, loud, isBlockWork });
+}
+
+function eventsOf({ events, services }: Run, messageIndex: number | undefined): Events {
+  const { isIndexed } = services;
+  return new Events({ isIndexed, messageIndex: messageIndex?.toString() }, events);
+}
+
+function gasOf({ mode, transaction, gas }: Run): Gas {
+  const wanted = mode === "simulate" ? unlimitedGas : transaction.fee.gasLimit;
+  return { wanted, used: gas.used };
+}
+
+function done(run: Run, responses: readonly Any[]): Ran {
+  const result = succeeded({ gas: gasOf(run), events: run.events, responses });
+  return { result, isAdmitted: true, responses, transaction: run.transaction };
+}
+
+function fell(run: Run, outcome: { readonly error: TxError; readonly isAdmitted: boolean }): Ran {
+  const { error, isAdmitted } = outcome;
+  const result = failed({ error, gas: gasOf(run), events: run.events });
+  return { result, isAdmitted, responses: [], transaction: run.transaction };
+}

@@ -1,0 +1,71 @@
+/**
+ * Value between two accounts. The EVM changes one balance at a time, the bank moves coins from one
+ * account to another: what an account gives waits in the module's own account until another takes
+ * it. So nothing is ever made or lost on the way, and what a run leaves here is what it has
+ * destroyed, or paid as a base fee.
+ */
+import { assert } from "@pyralog/chain/base";
+import { moduleAddress, type CoinKeeper, type Coins, type Context } from "@pyralog/chain/execution";
+import type { Address } from "@pyralog/chain/types";
+
+export const purseName = "evm";
+const purse = moduleAddress(purseName);
+
+export interface Payer {
+  readonly context: Context;
+  readonly coins: CoinKeeper;
+}
+
+export class Balances {
+  readonly #payer: Payer;
+  /** Taken before it was given: SELFDESTRUCT changes both balances in that order. */
+  #advance: { readonly to: Address; readonly amount: bigint } | undefined;
+
+  constructor(payer: Payer) {
+    this.#payer = payer;
+  }
+
+  get held(): bigint {
+    return this.balance(purse);
+  }
+
+  balance(address: Address): bigint {
+    const { context, coins } = this.#payer;
+    return coins.balance(context.store, { address, denom: context.block.chain.denom });
+  }
+
+  change(address: Address, balance: bigint): void {
+    const before = this.balance(address);
+    if (balance > before) this.#take(address, balance - before);
+    else if (balance < before) this.#give(address, before - balance);
+  }
+
+  /** Between two steps of a run nobody has taken what nobody gave. */
+  assertEven(): void {
+    assert(this.#advance === undefined, "whatever an account takes, another gives");
+  }
+
+  #take(to: Address, amount: bigint): void {
+    this.assertEven();
+    if (this.held < amount) this.#advance = { to, amount };
+    else this.#move({ from: purse, to, amount });
+  }
+
+  #give(from: Address, amount: bigint): void {
+    const advance = this.#advance;
+    this.#advance = undefined;
+    if (advance === undefined) {
+      this.#move({ from, to: purse, amount });
+      return;
+    }
+    assert(advance.amount === amount, "what was taken before is given whole");
+    this.#move({ from, to: advance.to, amount });
+  }
+
+  #move(of: { readonly from: Address; readonly to: Address; readonly amount: bigint }): void {
+    const { context, coins } = this.#payer;
+    const { from, to, amount } = of;
+    const moved: Coins = [{ denom: context.block.chain.denom, amount }];
+    coins.transfer(context, { from, to, coins: moved });
+  }
+}

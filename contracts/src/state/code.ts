@@ -1,0 +1,55 @@
+/**
+ * The code of contracts. Its hash and length lie beside it: who asks whether an account is a
+ * contract pays little gas, and must not make anybody hash 24 KB for it.
+ */
+import { assert } from "@pyralog/chain/base";
+import type { StateCodec, Store } from "@pyralog/chain/execution";
+import type { Address } from "@pyralog/chain/types";
+import { codeKey, codeMarkKey } from "../state-keys.ts";
+
+export interface CodeMark {
+  /** keccak256 of the code. */
+  readonly hash: Uint8Array;
+  readonly size: number;
+}
+
+const hashBytes = 32;
+const markBytes = hashBytes + 4;
+
+const markCodec: StateCodec<CodeMark> = {
+  size: () => markBytes,
+  encode({ hash, size }) {
+    const bytes = new Uint8Array(markBytes);
+    bytes.set(hash);
+    new DataView(bytes.buffer).setUint32(hashBytes, size);
+    return bytes;
+  },
+  decode(bytes) {
+    assert(bytes.length === markBytes, "the mark of a code has 36 bytes");
+    const view = new DataView(bytes.buffer, bytes.byteOffset);
+    return { hash: bytes.slice(0, hashBytes), size: view.getUint32(hashBytes) };
+  },
+};
+
+/** Nothing where the account has no code. */
+export function readCodeMark(store: Store, address: Address): CodeMark | undefined {
+  return store.read(codeMarkKey(address), markCodec);
+}
+
+export function readCode(store: Store, address: Address): Uint8Array | undefined {
+  return store.get(codeKey(address));
+}
+
+export function writeCode(
+  store: Store,
+  written: { readonly address: Address; readonly code: Uint8Array; readonly hash: Uint8Array },
+): void {
+  const { address, code, hash } = written;
+  if (code.length === 0) {
+    store.delete(codeKey(address));
+    store.delete(codeMarkKey(address));
+    return;
+  }
+  store.set(codeKey(address), code);
+  store.write(codeMarkKey(address), { codec: markCodec, value: { hash, size: code.length } });
+}

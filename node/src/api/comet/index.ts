@@ -1,0 +1,18 @@
+/**
+ * CometBFT 0.38's JSON-RPC over POST, GET and WebSocket.
+ */
+export type {
+  Awaitable,
+  BlockMeta,
+  IndexedTx,
+  NodeAccess,
+  NodeEvent,
+  NodeInfo,
+  Page,
+  PeerConnection,
+  RoundEventName,
+  RoundPlace,
+  RpcBackend,
+  Search,
+} from "./backend.ts";
+export { createRpcServer } from "./rpc-server.ts";

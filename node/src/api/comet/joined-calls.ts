@@ -1,0 +1,25 @@
+import { limits } from "#api/http";
+import type { RpcRequest } from "./request.ts";
+
+/**
+ * The requests of a batch in their order, those together that need not wait for one another: a turn
+ * of the event loop for each of a hundred transactions costs more than reading them.
+ */
+export function joinedCalls(
+  requests: readonly RpcRequest[],
+  isJoined: (method: string) => boolean,
+): readonly (readonly RpcRequest[])[] {
+  const groups: RpcRequest[][] = [];
+  let open: RpcRequest[] | undefined;
+  for (const request of requests) {
+    const joins = request.kind === "call" && isJoined(request.method);
+    if (joins && open !== undefined && open.length < limits.joinedCallsMax) {
+      open.push(request);
+      continue;
+    }
+    const group = [request];
+    groups.push(group);
+    open = joins ? group : undefined;
+  }
+  return groups;
+}

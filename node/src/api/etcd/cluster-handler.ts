@@ -1,0 +1,114 @@
+/**
+ * Between the services and the cluster: who asks, how long one waits, and the header of every
+ * answer. A refusal is thrown here, since every call ends with it.
+ */
+import type { Result } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { checkRequestBytes, ClusterError, type Outcome } from "#cluster/mvcc";
+import { nobody, type Identity } from "#cluster/auth";
+import type { ClusterBackend } from "#cluster/machine";
+import type { Caller } from "#api/grpc";
+import { inTime } from "./request-timeout.ts";
+import { etcdLimits as limits } from "./limits.ts";
+import { TokenRenewals } from "./token-renewals.ts";
+import { WatchQuota } from "./watch-quota.ts";
+
+export interface ClusterHandlerOptions {
+  readonly backend: ClusterBackend;
+  /** Seconds since the Unix epoch. */
+  readonly nowSecond: () => number;
+}
+
+/** A request that came from outside, with whoever sent it. */
+type Request = Partial<etcd.InternalRaftRequest>;
+
+export class ClusterHandler {
+  readonly backend: ClusterBackend;
+  readonly nowSecond: () => number;
+  readonly watchQuota: WatchQuota = new WatchQuota();
+  readonly #tokens: TokenRenewals;
+
+  constructor({ backend, nowSecond }: ClusterHandlerOptions) {
+    this.backend = backend;
+    this.nowSecond = nowSecond;
+    this.#tokens = new TokenRenewals(backend);
+  }
+
+  /** By its token, or by the certificate it showed. Nobody where it gave neither. */
+  identityOf(caller: Caller): Identity {
+    const { auth } = this.backend.machine;
+    if (!auth.isEnabled) return nobody;
+    const token = tokenOf(caller);
+    if (token === undefined) {
+      const { commonName } = caller;
+      return commonName === undefined
+        ? nobody
+        : { username: commonName, authRevision: auth.revision };
+    }
+    const username = this.#tokens.use(token, this.nowSecond());
+    if (username === undefined) throw new ClusterError("AUTH_TOKEN_INVALID");
+    return { username, authRevision: auth.revision };
+  }
+
+  /** Counts as a use of the caller's token. False if it gave one that is not valid here. */
+  renewToken(caller: Caller): boolean {
+    const token = tokenOf(caller);
+    if (token === undefined || !this.backend.machine.auth.isEnabled) return true;
+    return this.#tokens.use(token, this.nowSecond()) !== undefined;
+  }
+
+  /** Anybody, as long as it is somebody. */
+  assertKnown(caller: Caller): void {
+    const { isEnabled } = this.backend.machine.auth;
+    if (isEnabled && this.identityOf(caller).username === "") throw new ClusterError("USER_EMPTY");
+  }
+
+  assertAdministrator(caller: Caller): void {
+    refuse(this.backend.machine.auth.access.administer(this.identityOf(caller)));
+  }
+
+  /** For what is read here without the log. */
+  assertAllowed(request: Request, caller: Caller): void {
+    const { auth, leases } = this.backend.machine;
+    if (!auth.isEnabled) return;
+    const asked = { ...etcd.internalRaftRequestWire.empty(), ...request };
+    const identified = { ...asked, header: { id: 0n, ...this.identityOf(caller) } };
+    refuse(auth.check(identified, (id) => leases.keysOf(id)));
+  }
+
+  /** Through the log. */
+  async propose(request: Request, caller: Caller): Promise<Outcome> {
+    refuse(checkRequestBytes(caller.requestBytes + limits.requestFrameBytes));
+    const header = { id: 0n, ...this.identityOf(caller) };
+    return valueOf(await inTime(this.backend.propose({ header, ...request })));
+  }
+
+  /** What the server itself asks for, such as the token of somebody who is not known yet. */
+  async proposeAsNobody(request: Request): Promise<Outcome> {
+    return valueOf(await inTime(this.backend.propose(request)));
+  }
+
+  async readBarrier(read?: Parameters<ClusterBackend["readBarrier"]>[0]): Promise<void> {
+    await inTime(this.backend.readBarrier(read));
+  }
+
+  /** The revision is the present one unless the answer is of another. */
+  header(revision?: number): etcd.ResponseHeader {
+    const { clusterId, memberId, raftTerm } = this.backend.header();
+    const { machine } = this.backend;
+    return { clusterId, memberId, revision: BigInt(revision ?? machine.revision), raftTerm };
+  }
+}
+
+function tokenOf(caller: Caller): string | undefined {
+  return (caller.header("token") ?? caller.header("authorization"))?.replace(/^Bearer /, "");
+}
+
+export function refuse(error: ClusterError | undefined): void {
+  if (error !== undefined) throw error;
+}
+
+export function valueOf<Value>(result: Result<Value, ClusterError>): Value {
+  if (result.kind === "refused") throw result.error;
+  return result.value;
+}

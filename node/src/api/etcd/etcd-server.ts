@@ -1,0 +1,82 @@
+/** The listener that clients of the cluster's data talk to. It owns no state of the cluster. */
+import type { AddressInfo } from "node:net";
+import { ClusterError } from "#cluster/mvcc";
+import type { ClusterBackend } from "#cluster/machine";
+import type { Log } from "#ports";
+import { ClusterHandler } from "./cluster-handler.ts";
+import { createGateway } from "./gateway/gateway.ts";
+import { GrpcServer, type Methods, type TlsSettings } from "#api/grpc";
+import { guarded } from "./guards.ts";
+import { etcdLimits as limits } from "./limits.ts";
+import { authMethods } from "./services/auth.ts";
+import { bulkMethods } from "./services/bulk.ts";
+import { electionMethods } from "./services/election.ts";
+import { grantMethods } from "./services/grants.ts";
+import { healthMethods } from "./services/health.ts";
+import { keyValueMethods } from "./services/key-value.ts";
+import { idMethods } from "./services/ids.ts";
+import { leaseMethods } from "./services/lease.ts";
+import { lockMethods } from "./services/lock.ts";
+import { maintenanceMethods } from "./services/maintenance.ts";
+import { memberMethods } from "./services/members.ts";
+import { partitionMethods } from "./services/partitions.ts";
+import { watchMethods } from "./services/watch.ts";
+
+export interface EtcdServerOptions {
+  readonly backend: ClusterBackend;
+  readonly host: string;
+  /** Zero for any that is free. */
+  readonly port: number;
+  readonly tls?: TlsSettings;
+  /** Names that HTTP requests may use for the server, besides `host`; `*` is any. */
+  readonly hostNames?: readonly string[];
+  readonly log: Log;
+}
+
+export interface EtcdServer {
+  /** @throws the system's error where it cannot listen. */
+  listen(): Promise<void>;
+  /** Where it listens, once it does. */
+  readonly address: AddressInfo;
+  /** Ends every call and connection. */
+  close(): Promise<void>;
+}
+
+export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
+  const { backend, hostNames = [], ...listener } = options;
+  const door = new ClusterHandler({ backend, nowSecond });
+  return new GrpcServer({
+    ...listener,
+    methods: guarded(methodsOf(door), door),
+    http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
+    messageBytesMax: limits.messageBytesMax,
+    statusOf: (error) => (error instanceof ClusterError ? error : undefined),
+  });
+}
+
+/** Every gRPC method of the data port, from which `proto/` is generated. */
+export function dataPortMethods(backend: ClusterBackend): Methods {
+  return methodsOf(new ClusterHandler({ backend, nowSecond }));
+}
+
+function methodsOf(door: ClusterHandler): Methods {
+  return {
+    ...keyValueMethods(door),
+    ...watchMethods(door),
+    ...leaseMethods(door),
+    ...memberMethods(door),
+    ...maintenanceMethods(door),
+    ...authMethods(door),
+    ...lockMethods(door),
+    ...electionMethods(door),
+    ...healthMethods(),
+    ...idMethods(door),
+    ...bulkMethods(door),
+    ...partitionMethods(door),
+    ...grantMethods(door),
+  };
+}
+
+function nowSecond(): number {
+  return Math.floor(Date.now() / 1000);
+}

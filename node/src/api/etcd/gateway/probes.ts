@@ -1,0 +1,88 @@
+/** `/health`, `/livez` and `/readyz`, with etcd's checks, parameters and texts. */
+import { etcd } from "@pyralog/chain/codec";
+import { alarmType, ClusterError } from "#cluster/mvcc";
+import { valueOf, type ClusterHandler } from "../cluster-handler.ts";
+import type { Reply } from "./reply.ts";
+
+export type Probe = (door: ClusterHandler, query: URLSearchParams) => Promise<Reply>;
+
+/** Resolves with what is wrong, or with undefined. */
+type Check = (door: ClusterHandler) => Promise<string | undefined> | string | undefined;
+
+const liveChecks: Readonly<Record<string, Check>> = {
+  serializable_read: (door) => readFailure(door, { serializable: true }),
+};
+const readyChecks: Readonly<Record<string, Check>> = {
+  data_corruption: (door) =>
+    alarmNames(door).includes("CORRUPT") ? "alarm activated: CORRUPT" : undefined,
+  ...liveChecks,
+  linearizable_read: (door) => readFailure(door, { serializable: false }),
+  non_learner: (door) =>
+    door.backend.status().isLearner ? "not supported for learner" : undefined,
+};
+
+/** By path. */
+export const probes: ReadonlyMap<string, Probe> = new Map([
+  ["/health", health],
+  ...probesUnder("/livez", liveChecks),
+  ...probesUnder("/readyz", readyChecks),
+]);
+
+async function health(door: ClusterHandler, query: URLSearchParams): Promise<Reply> {
+  const reason = await healthFailure(door, query);
+  if (reason === undefined) return { status: 200, body: '{"health":"true","reason":""}' };
+  return { status: 503, body: `${JSON.stringify({ health: "false", reason })}\n` };
+}
+
+async function healthFailure(
+  door: ClusterHandler,
+  query: URLSearchParams,
+): Promise<string | undefined> {
+  const alarm = alarmNames(door).find((name) => !query.has("exclude", name));
+  if (alarm !== undefined) return `ALARM ${alarm}`;
+  const serializable = query.get("serializable") === "true";
+  if (!serializable && door.backend.status().leader === 0n) return "RAFT NO LEADER";
+  const failure = await readFailure(door, { serializable });
+  return failure === undefined ? undefined : `RANGE ERROR:${failure}`;
+}
+
+/** All checks under the path itself, and each alone under its name. */
+function probesUnder(path: string, checks: Readonly<Record<string, Check>>): [string, Probe][] {
+  const all = Object.entries(checks);
+  const alone = all.map((one): [string, Probe] => [`${path}/${one[0]}`, probeOf([one])]);
+  return [[path, probeOf(all)], ...alone];
+}
+
+function probeOf(checks: readonly (readonly [string, Check])[]): Probe {
+  return async (door, query) => {
+    let [lines, hasFailed] = ["", false];
+    for (const [name, check] of checks) {
+      if (query.has("exclude", name)) continue;
+      const failure = await check(door);
+      lines += failure === undefined ? `[+]${name} ok\n` : `[-]${name} failed: ${failure}\n`;
+      hasFailed ||= failure !== undefined;
+    }
+    if (hasFailed) return { status: 503, body: `${lines}\n` };
+    return { status: 200, body: query.has("verbose") ? `${lines}ok\n` : "ok\n" };
+  };
+}
+
+function alarmNames({ backend }: ClusterHandler): readonly string[] {
+  const alarms = backend.machine.alarms.raised();
+  return alarms.map(({ alarm }) => (alarm === alarmType.noSpace ? "NOSPACE" : "CORRUPT"));
+}
+
+async function readFailure(
+  door: ClusterHandler,
+  { serializable }: { readonly serializable: boolean },
+): Promise<string | undefined> {
+  const range = { ...etcd.rangeRequestWire.empty(), key: Uint8Array.of(0), keysOnly: true };
+  try {
+    if (!serializable) await door.readBarrier({ range });
+    valueOf(door.backend.machine.range(range));
+    return undefined;
+  } catch (error) {
+    if (error instanceof ClusterError) return error.message;
+    throw error;
+  }
+}

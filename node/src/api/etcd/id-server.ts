@@ -1,0 +1,35 @@
+/** The one service of a cluster that an outside etcd does not have: `pyralog.cluster.v1.Ids`. */
+import { statusCode, type Status } from "@pyralog/grpc";
+import { ClusterError } from "#cluster/mvcc";
+import type { ClusterBackend } from "#cluster/machine";
+import type { Log } from "#ports";
+import { GrpcServer, type TlsSettings } from "#api/grpc";
+import { etcdLimits } from "./limits.ts";
+import { healthMethods } from "./services/health.ts";
+import { idMethods } from "./services/ids.ts";
+import { EtcdError } from "#cluster/external-etcd";
+
+export interface IdServerOptions {
+  readonly ids: Pick<ClusterBackend, "allocateIds">;
+  readonly host: string;
+  readonly port: number;
+  readonly tls?: TlsSettings;
+  readonly log: Log;
+}
+
+export function createIdServer({ ids, ...listener }: IdServerOptions): GrpcServer {
+  // The users are etcd's own, and unknown here: certificates alone say who may ask.
+  const door = { backend: ids, assertKnown: () => undefined };
+  return new GrpcServer({
+    ...listener,
+    methods: { ...idMethods(door), ...healthMethods() },
+    messageBytesMax: etcdLimits.messageBytesMax,
+    statusOf,
+  });
+}
+
+function statusOf(error: unknown): Status | undefined {
+  if (error instanceof ClusterError) return error;
+  if (!(error instanceof EtcdError)) return undefined;
+  return { status: statusCode.unavailable, message: error.message };
+}

@@ -1,0 +1,67 @@
+/**
+ * Runs long reads beside everything else. However many there are, together they take a few
+ * milliseconds of each turn of the event loop, so a write never waits long for them.
+ */
+import type { Work } from "@pyralog/chain/base";
+import type { Caller } from "#api/grpc";
+
+/** Of one turn, for each of the two queues. */
+const sliceMs = 2;
+/** A read that has run for so long makes way for newer ones. */
+const youngMsMax = 10;
+/** Old reads that take turns; the others wait, because each builds its response in memory. */
+const oldRunningMax = 4;
+
+interface Job {
+  /** Runs until then, for one step at least. Returns whether the work has ended. */
+  readonly run: (endMs: number) => boolean;
+  spentMs: number;
+}
+
+const young: Job[] = [];
+const old: Job[] = [];
+let isScheduled = false;
+
+/** The first step runs at once, and is all that a small read needs. Ends if the caller leaves. */
+export function inSlices<Value>(work: Work<Value>, caller: Pick<Caller, "signal">): Promise<Value> {
+  const first = work.next();
+  if (first.done === true) return Promise.resolve(first.value);
+  return new Promise((resolve, reject) => {
+    const run = (endMs: number): boolean => {
+      try {
+        let step = caller.signal.aborted ? work.throw(caller.signal.reason) : work.next();
+        while (step.done !== true && performance.now() < endMs) step = work.next();
+        if (step.done === true) resolve(step.value);
+        return step.done === true;
+      } catch (error) {
+        reject(error);
+        return true;
+      }
+    };
+    young.push({ run, spentMs: 0 });
+    schedule();
+  });
+}
+
+function schedule(): void {
+  if (isScheduled || young.length + old.length === 0) return;
+  isScheduled = true;
+  setImmediate(() => {
+    isScheduled = false;
+    runYoung(performance.now() + sliceMs);
+    const job = old.shift();
+    if (job?.run(performance.now() + sliceMs) === false) old.splice(oldRunningMax - 1, 0, job);
+    schedule();
+  });
+}
+
+function runYoung(endMs: number): void {
+  for (let nowMs = performance.now(); nowMs < endMs; nowMs = performance.now()) {
+    const job = young.shift();
+    if (job === undefined) return;
+    if (job.run(endMs)) continue;
+    job.spentMs += performance.now() - nowMs;
+    if (job.spentMs < youngMsMax) young.unshift(job);
+    else old.push(job);
+  }
+}

@@ -1,0 +1,14 @@
+/**
+ * etcd's v3 API over a cluster (api/etcdserverpb of etcd 3.6): gRPC, in the original's shapes,
+ * codes and words, so that its clients work unchanged.
+ */
+export {
+  createEtcdServer,
+  dataPortMethods,
+  type EtcdServer,
+  type EtcdServerOptions,
+} from "./etcd-server.ts";
+export { createIdServer } from "./id-server.ts";
+export { etcdLimits } from "./limits.ts";
+export { withMembers, type MemberClient } from "./member-client.ts";
+export { withPartitions, type PartitionClient } from "./partition-client.ts";

@@ -1,0 +1,43 @@
+/**
+ * Passwords as the cluster keeps them: scrypt with a salt of its own for each. Hashing takes tens
+ * of milliseconds by design, on threads beside the event loop; what waits for them is bounded.
+ */
+import { randomBytes, scrypt, timingSafeEqual } from "node:crypto";
+import { ClusterError } from "#cluster/mvcc";
+import { etcdLimits as limits } from "./limits.ts";
+
+const cost = { N: 16_384, r: 8, p: 1 } as const;
+const [saltBytes, hashBytes] = [16, 32];
+
+export class Passwords {
+  #waiting = 0;
+
+  async hash(password: string): Promise<string> {
+    const salt = randomBytes(saltBytes);
+    const hash = await this.#derive(password, salt);
+    return `scrypt:${salt.toString("base64")}:${hash.toString("base64")}`;
+  }
+
+  /** As slow for a user that does not exist: the time would tell who does. */
+  async isRight(password: string, hashed: string | undefined): Promise<boolean> {
+    const [, salt = "", hash = ""] = (hashed ?? "").split(":");
+    const expected = Buffer.from(hash, "base64");
+    const derived = await this.#derive(password, Buffer.from(salt, "base64"));
+    return expected.length === derived.length && timingSafeEqual(expected, derived);
+  }
+
+  async #derive(password: string, salt: Buffer): Promise<Buffer> {
+    if (this.#waiting >= limits.passwordsWaitingMax) throw new ClusterError("REQUESTS_TOO_MANY");
+    this.#waiting++;
+    try {
+      return await new Promise<Buffer>((resolve, reject) => {
+        scrypt(password, salt, hashBytes, cost, (error, derived) => {
+          if (error === null) resolve(derived);
+          else reject(error);
+        });
+      });
+    } finally {
+      this.#waiting--;
+    }
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * One stream of reads, some in each message. All of a message see one state; unless every one of
+ * them is content with what this member has, that state has all that was committed before.
+ */
+import { etcd } from "@pyralog/chain/codec";
+import { checkRangeRequest, ClusterError, requestLimits } from "#cluster/mvcc";
+import { answerInOrder } from "./answer-in-order.ts";
+import { refuse, type ClusterHandler } from "./cluster-handler.ts";
+import type { StreamCall } from "#api/grpc";
+import { inSlices } from "./in-slices.ts";
+
+type Call = StreamCall<etcd.BulkReads, etcd.BulkReadReplies>;
+
+/** Until everything is answered that the client asked before it ended its side. */
+export function answerReads(door: ClusterHandler, call: Call): Promise<void> {
+  return answerInOrder(call, {
+    begin: async (asked) => {
+      await ready(door, asked);
+      return asked;
+    },
+    answer: ({ reads }) => {
+      for (const range of reads) door.assertAllowed({ range }, call);
+      return inSlices(door.backend.machine.reads.ranges(reads, door.header()), call);
+    },
+  });
+}
+
+/** Resolves when this member may answer. */
+async function ready(door: ClusterHandler, { reads }: etcd.BulkReads): Promise<void> {
+  if (reads.length > requestLimits.operationsMax) throw new ClusterError("OPERATIONS_TOO_MANY");
+  for (const read of reads) refuse(checkRangeRequest(read));
+  if (reads.every(({ serializable }) => serializable)) return;
+  if (door.backend.status().isLearner) throw new ClusterError("LEARNER_UNSUPPORTED");
+  const success = reads.map((requestRange) => ({ ...etcd.requestOpWire.empty(), requestRange }));
+  await door.readBarrier({ txn: { compare: [], success, failure: [] } });
+}

@@ -1,0 +1,50 @@
+/**
+ * Gives up what takes longer than any request may; it may still happen. All wait equally long, so
+ * the first to come is the first that is late, and one timer serves every call.
+ */
+import { ClusterError, type ClusterErrorCode } from "#cluster/mvcc";
+import { etcdLimits } from "./limits.ts";
+
+interface Waiting {
+  readonly endMs: number;
+  readonly giveUp: () => void;
+}
+
+export class Patience {
+  readonly #waiting = new Set<Waiting>();
+  #isTimed = false;
+
+  await<Value>(work: Promise<Value>, code: ClusterErrorCode): Promise<Value> {
+    return new Promise((resolve, reject) => {
+      const endMs = performance.now() + etcdLimits.requestMsMax;
+      const one: Waiting = { endMs, giveUp: () => reject(new ClusterError(code)) };
+      this.#waiting.add(one);
+      if (!this.#isTimed) this.#look();
+      work.finally(() => this.#waiting.delete(one)).then(resolve, reject);
+    });
+  }
+
+  /** Looks again when the next one is late. The timer outlasts the calls that it was set for. */
+  #look(): void {
+    this.#isTimed = false;
+    const nowMs = performance.now();
+    for (const one of this.#waiting) {
+      if (one.endMs > nowMs) {
+        this.#isTimed = true;
+        setTimeout(() => this.#look(), one.endMs - nowMs).unref();
+        return;
+      }
+      this.#waiting.delete(one);
+      one.giveUp();
+    }
+  }
+}
+
+const patience = new Patience();
+
+export function inTime<Value>(
+  work: Promise<Value>,
+  code: ClusterErrorCode = "TIMEOUT",
+): Promise<Value> {
+  return patience.await(work, code);
+}

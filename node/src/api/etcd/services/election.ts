@@ -1,0 +1,139 @@
+/** v3electionpb.Election: who of several leads, and what it proclaims. */
+import { bytes, etcd, int64, message, optional } from "@pyralog/chain/codec";
+import { assert, equalBytes } from "@pyralog/chain/base";
+import { GrpcError } from "@pyralog/grpc";
+import { ClusterError } from "#cluster/mvcc";
+import type { ClusterHandler } from "../cluster-handler.ts";
+import { streaming, unary, type Caller, type Methods } from "#api/grpc";
+import { changed, createdAt, giveUpTurn, keyOfTurn, keysUnder, takeTurn } from "../turns.ts";
+
+const header = optional(1, etcd.responseHeaderWire);
+const leaderKeyWire = message("v3electionpb.LeaderKey", {
+  name: bytes(1),
+  key: bytes(2),
+  rev: int64(3),
+  lease: int64(4),
+});
+const leader = optional(1, leaderKeyWire);
+const campaign = {
+  request: message("v3electionpb.CampaignRequest", {
+    name: bytes(1),
+    lease: int64(2),
+    value: bytes(3),
+  }),
+  response: message("v3electionpb.CampaignResponse", {
+    header,
+    leader: optional(2, leaderKeyWire),
+  }),
+} as const;
+const proclaim = {
+  request: message("v3electionpb.ProclaimRequest", { leader, value: bytes(2) }),
+  response: message("v3electionpb.ProclaimResponse", { header }),
+} as const;
+const resign = {
+  request: message("v3electionpb.ResignRequest", { leader }),
+  response: message("v3electionpb.ResignResponse", { header }),
+} as const;
+const observe = {
+  request: message("v3electionpb.LeaderRequest", { name: bytes(1) }),
+  response: message("v3electionpb.LeaderResponse", { header, kv: optional(2, etcd.keyValueWire) }),
+} as const;
+
+export function electionMethods(door: ClusterHandler): Methods {
+  return {
+    "/v3electionpb.Election/Campaign": unary(campaign, async (request, caller) => {
+      const { key, revision, lease } = await takeTurn(door, { request, caller });
+      const { value } = request;
+      const own = keyOfTurn(door, { key, revision, lease });
+      // Whoever had a place already may have come with another value.
+      const isWritten = own !== undefined && equalBytes(own.value, value);
+      if (!isWritten) await writeValue(door, { leader: { key, revision, lease, value }, caller });
+      return {
+        header: door.header(),
+        leader: { name: request.name, key, rev: revision, lease },
+      };
+    }),
+    "/v3electionpb.Election/Proclaim": unary(proclaim, async (request, caller) => {
+      const { key, rev, lease } = known(request.leader);
+      const proclaimed = { key, revision: rev, lease, value: request.value };
+      return { header: door.header(await writeValue(door, { leader: proclaimed, caller })) };
+    }),
+    "/v3electionpb.Election/Resign": unary(resign, async (request, caller) => {
+      const { key, rev } = known(request.leader);
+      const revision = await giveUpTurn(door, { request: { key, revision: rev }, caller });
+      return { header: door.header(revision) };
+    }),
+    "/v3electionpb.Election/Leader": unary(observe, async ({ name }, caller) => {
+      await door.readBarrier();
+      const kv = leaderOf(door, { name, caller });
+      if (kv === undefined) {
+        throw new GrpcError({ code: "REFUSED", message: "election: no leader" });
+      }
+      return { header: door.header(), kv };
+    }),
+    "/v3electionpb.Election/Observe": streaming(observe, async (call) => {
+      const { name = new Uint8Array(0) } = (await call.receive()) ?? {};
+      let told = 0n;
+      for (;;) {
+        const { revision } = door.backend.machine;
+        const kv = leaderOf(door, { name, caller: call });
+        if (kv !== undefined && kv.modRevision !== told) {
+          told = kv.modRevision;
+          await call.send({ header: door.header(revision), kv });
+        }
+        const request = { ...keysUnder(name), startRevision: BigInt(revision + 1) };
+        await changed(door, { request, caller: call });
+      }
+    }),
+  };
+}
+
+type LeaderKey = { readonly key: Uint8Array; readonly rev: bigint; readonly lease: bigint };
+
+function known(key: LeaderKey | undefined): LeaderKey {
+  if (key === undefined) {
+    throw new GrpcError({ code: "REFUSED", message: '"leader" field must be provided' });
+  }
+  if (key.key.length === 0) throw new ClusterError("KEY_EMPTY");
+  return key;
+}
+
+/** As long as it leads. */
+async function writeValue(
+  door: ClusterHandler,
+  {
+    leader: { key, revision, lease, value },
+    caller,
+  }: {
+    readonly leader: {
+      readonly key: Uint8Array;
+      readonly revision: bigint;
+      readonly lease: bigint;
+      readonly value: Uint8Array;
+    };
+    readonly caller: Caller;
+  },
+): Promise<number> {
+  const requestPut = { ...etcd.putRequestWire.empty(), key, value, lease };
+  const success = [{ ...etcd.requestOpWire.empty(), requestPut }];
+  const txn = { compare: [createdAt(key, revision)], success, failure: [] };
+  const outcome = await door.propose({ txn }, caller);
+  assert(outcome.kind === "txn", "a transaction is answered as one");
+  if (outcome.response.succeeded) return outcome.revision;
+  throw new GrpcError({ code: "REFUSED", message: "election: not leader" });
+}
+
+/** The oldest key under the name. */
+function leaderOf(
+  door: ClusterHandler,
+  { name, caller }: { readonly name: Uint8Array; readonly caller: Caller },
+): etcd.KeyValue | undefined {
+  const range = {
+    ...etcd.rangeRequestWire.empty(),
+    ...keysUnder(name),
+    sortTarget: etcd.sortTarget.create,
+    sortOrder: etcd.sortOrder.ascend,
+  };
+  door.assertAllowed({ range }, caller);
+  return door.backend.machine.first(range);
+}

@@ -1,0 +1,29 @@
+/** pyralog.cluster.v1.Ids: numbers that a cluster gives out once, many at a time. */
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+import type { ClusterBackend } from "#cluster/machine";
+import { idCountMax } from "#cluster/obelisk";
+import { inTime } from "../request-timeout.ts";
+import { unary, type Caller, type Methods } from "#api/grpc";
+
+const kinds: ReadonlySet<number> = new Set(Object.values(etcd.idKind));
+
+/** Who may ask, and who gives them out. */
+interface IdDoor {
+  readonly backend: Pick<ClusterBackend, "allocateIds">;
+  assertKnown(caller: Caller): void;
+}
+
+export function idMethods(door: IdDoor): Methods {
+  return {
+    "/pyralog.cluster.v1.Ids/Allocate": unary(
+      { request: etcd.allocateIdsRequestWire, response: etcd.allocateIdsResponseWire },
+      async ({ kind, count }, caller) => {
+        door.assertKnown(caller);
+        if (!kinds.has(kind)) throw new ClusterError("ID_KIND_UNKNOWN");
+        if (count === 0 || count > idCountMax) throw new ClusterError("ID_COUNT_INVALID");
+        return { first: await inTime(door.backend.allocateIds({ kind, count })), count };
+      },
+    ),
+  };
+}

@@ -1,0 +1,51 @@
+/** pyralog.cluster.v1.Across: lists and resolves in-doubt transactions, for administrators. */
+import { etcd } from "@pyralog/chain/codec";
+import { decision, lockedKeys, type InDoubt } from "#cluster/machine";
+import type { ClusterHandler } from "../cluster-handler.ts";
+import { unary, type Methods } from "#api/grpc";
+
+const transactionsListed = 200;
+const locksListed = 8;
+/** Of a listed key: the whole answer stays below gRPC's usual 4 MiB. */
+const keyBytesListed = 1024;
+
+export function inDoubtMethods(door: ClusterHandler): Methods {
+  return {
+    "/pyralog.cluster.v1.Across/InDoubt": unary(
+      { request: etcd.inDoubtRequestWire, response: etcd.inDoubtResponseWire },
+      async (_request, caller) => {
+        await door.readBarrier();
+        door.assertAdministrator(caller);
+        const all = door.backend.machine.across.inDoubt();
+        const transactions = all.slice(0, transactionsListed).map(listed);
+        return { header: door.header(), transactions, count: all.length };
+      },
+    ),
+    "/pyralog.cluster.v1.Across/Resolve": unary(
+      { request: etcd.resolveRequestWire, response: etcd.resolveResponseWire },
+      async (resolveInDoubt, caller) => {
+        door.assertAdministrator(caller);
+        await door.propose({ resolveInDoubt }, caller);
+        const left = door.backend.machine.across.inDoubt();
+        const isDeferred = left.some(({ prepared }) => prepared.part.id === resolveInDoubt.id);
+        return { header: door.header(), isDeferred };
+      },
+    ),
+  };
+}
+
+function listed({ prepared, reason }: InDoubt): etcd.InDoubtTransaction {
+  const { id, account } = prepared.part;
+  const locks = lockedKeys(prepared.part);
+  return {
+    id,
+    account,
+    reason,
+    isCommitted: prepared.decision === decision.committed,
+    locks: locks.slice(0, locksListed).map(({ key, rangeEnd }) => ({
+      key: key.subarray(0, keyBytesListed),
+      rangeEnd: rangeEnd.subarray(0, keyBytesListed),
+    })),
+    lockCount: locks.length,
+  };
+}

@@ -1,0 +1,102 @@
+/** etcdserverpb.KV: reads here, writes through the log. */
+import { setImmediate } from "node:timers/promises";
+import { assert } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import {
+  checkDeleteRangeRequest,
+  checkPutRequest,
+  checkRangeRequest,
+  checkTxnRequest,
+  ClusterError,
+  isReadOnly,
+} from "#cluster/mvcc";
+import { refuse, type ClusterHandler } from "../cluster-handler.ts";
+import { unary, type Caller, type Methods } from "#api/grpc";
+import { inSlices } from "../in-slices.ts";
+import { etcdLimits } from "../limits.ts";
+
+export function keyValueMethods(door: ClusterHandler): Methods {
+  return {
+    "/etcdserverpb.KV/Range": unary(
+      { request: etcd.rangeRequestWire, response: etcd.rangeResponseWire },
+      (request, caller) => range(door, { request, caller }),
+    ),
+    "/etcdserverpb.KV/Put": unary(
+      { request: etcd.putRequestWire, response: etcd.putResponseWire },
+      async (put, caller) => {
+        refuse(checkPutRequest(put));
+        const outcome = await door.propose({ put }, caller);
+        assert(outcome.kind === "put", "a put is answered as one");
+        return { ...outcome.response, header: door.header(outcome.revision) };
+      },
+    ),
+    "/etcdserverpb.KV/DeleteRange": unary(
+      { request: etcd.deleteRangeRequestWire, response: etcd.deleteRangeResponseWire },
+      async (deleteRange, caller) => {
+        refuse(checkDeleteRangeRequest(deleteRange));
+        const outcome = await door.propose({ deleteRange }, caller);
+        assert(outcome.kind === "deleteRange", "a deletion is answered as one");
+        return inSlices(outcome.encode(door.header(outcome.revision)), caller);
+      },
+    ),
+    "/etcdserverpb.KV/Txn": unary(
+      { request: etcd.txnRequestWire, response: etcd.txnResponseWire },
+      (request, caller) => transact(door, { request, caller }),
+    ),
+    "/etcdserverpb.KV/Compact": unary(
+      { request: etcd.compactionRequestWire, response: etcd.compactionResponseWire },
+      async (compaction, caller) => {
+        door.assertAdministrator(caller);
+        const outcome = await door.propose({ compaction }, caller);
+        if (compaction.physical) await cleaned(door);
+        return { header: door.header(outcome.revision) };
+      },
+    ),
+  };
+}
+
+/** Resolves when nothing is left here of what compactions took away. */
+async function cleaned({ backend }: ClusterHandler): Promise<void> {
+  // It pauses first, so that the answers to entries of this turn have pinned what they read.
+  do await setImmediate();
+  while (backend.machine.clean(etcdLimits.keysCleanedPerTurn));
+}
+
+interface Asked<Request> {
+  readonly request: Request;
+  readonly caller: Caller;
+}
+
+async function range(
+  door: ClusterHandler,
+  { request, caller }: Asked<etcd.RangeRequest>,
+): Promise<Uint8Array> {
+  if (!request.serializable && door.backend.status().isLearner) {
+    throw new ClusterError("LEARNER_UNSUPPORTED");
+  }
+  refuse(checkRangeRequest(request));
+  if (!request.serializable) await door.readBarrier({ range: request });
+  door.assertAllowed({ range: request }, caller);
+  return inSlices(door.backend.machine.reads.range(request, door.header()), caller);
+}
+
+/** One that writes nothing needs no place in the log. */
+async function transact(
+  door: ClusterHandler,
+  { request, caller }: Asked<etcd.TxnRequest>,
+): Promise<Uint8Array> {
+  refuse(checkTxnRequest(request));
+  if (!isReadOnly(request)) {
+    const outcome = await door.propose({ txn: request }, caller);
+    assert(outcome.kind === "txn", "a transaction is answered as one");
+    return inSlices(outcome.encode(door.header(outcome.revision)), caller);
+  }
+  if (!isSerializable(request)) await door.readBarrier({ txn: request });
+  door.assertAllowed({ txn: request }, caller);
+  return inSlices(door.backend.machine.reads.txn(request, door.header()), caller);
+}
+
+/** Whether every read in it is content with what this member has. */
+function isSerializable({ success, failure }: etcd.TxnRequest): boolean {
+  return [...success, ...failure].every(({ requestRange }) => requestRange?.serializable === true);
+}

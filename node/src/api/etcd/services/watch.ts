@@ -1,0 +1,14 @@
+/** etcdserverpb.Watch: one stream carries many watches. */
+import { etcd } from "@pyralog/chain/codec";
+import type { ClusterHandler } from "../cluster-handler.ts";
+import { streaming, type Methods } from "#api/grpc";
+import { WatchStream } from "../watch-stream.ts";
+
+export function watchMethods(door: ClusterHandler): Methods {
+  return {
+    "/etcdserverpb.Watch/Watch": streaming(
+      { request: etcd.watchRequestWire, response: etcd.watchResponseWire },
+      (call) => new WatchStream(door, call).run(),
+    ),
+  };
+}

@@ -1,0 +1,59 @@
+/**
+ * Keeps tokens that are in use alive. Uses go through the log, so that every member and a restarted
+ * one know of them. Until a use is committed this member remembers it, which also covers the time
+ * without a leader.
+ */
+import { ClusterError } from "#cluster/mvcc";
+import { tokenLimits } from "#cluster/auth";
+import type { ClusterBackend } from "#cluster/machine";
+import { inTime } from "./request-timeout.ts";
+
+export class TokenRenewals {
+  readonly #backend: ClusterBackend;
+  /** Uses that are not committed yet. Only tokens of the cluster enter, which bounds it. */
+  readonly #pending = new Map<string, number>();
+  #isProposing = false;
+  #hasNewUses = false;
+
+  constructor(backend: ClusterBackend) {
+    this.#backend = backend;
+  }
+
+  /** Returns the token's user and renews the token, or undefined if it is unknown or expired. */
+  use(token: string, nowSecond: number): string | undefined {
+    const known = this.#backend.machine.auth.token(token);
+    if (known === undefined) return undefined;
+    const usedSecond = Math.max(known.usedSecond, this.#pending.get(token) ?? 0);
+    if (usedSecond + tokenLimits.ageSecondsMax < nowSecond) return undefined;
+    if (usedSecond < nowSecond) {
+      this.#pending.set(token, nowSecond + tokenLimits.renewalSeconds);
+      this.#hasNewUses = true;
+      if (!this.#isProposing) void this.#proposeAll();
+    }
+    return known.user;
+  }
+
+  /** One entry at a time, with all uses that came meanwhile. */
+  async #proposeAll(): Promise<void> {
+    this.#isProposing = true;
+    while (this.#hasNewUses) {
+      this.#hasNewUses = false;
+      const uses = [...this.#pending].map(([token, second]) => ({ token, second }));
+      try {
+        await inTime(this.#backend.propose({ authTokensUsed: { uses } }));
+      } catch (error) {
+        // The uses stay pending, and go with the next one.
+        if (!(error instanceof ClusterError)) throw error;
+      }
+      this.#forgetCommitted();
+    }
+    this.#isProposing = false;
+  }
+
+  #forgetCommitted(): void {
+    for (const [token, second] of this.#pending) {
+      const known = this.#backend.machine.auth.token(token);
+      if (known === undefined || known.usedSecond >= second) this.#pending.delete(token);
+    }
+  }
+}

@@ -1,0 +1,148 @@
+/**
+ * Taking turns under a name, as etcd's locks and elections do (its client/v3/concurrency): everyone
+ * who waits has a key on a lease under it, and the oldest key has the turn.
+ */
+import { assert, bytesFromText, concatBytes, defined, emptyBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { ClusterHandler } from "./cluster-handler.ts";
+import type { Caller } from "#api/grpc";
+import { grantLease } from "./services/lease.ts";
+
+/** Of a lease that the server grants to whoever brings none. */
+const leaseSeconds = 60n;
+
+export interface Turn {
+  readonly key: Uint8Array;
+  /** At which the key was created: the lowest has the turn. */
+  readonly revision: bigint;
+  readonly lease: bigint;
+}
+
+interface Asked<Request> {
+  readonly request: Request;
+  readonly caller: Caller;
+}
+
+/** All keys under the name. */
+export function keysUnder(name: Uint8Array): Pick<etcd.RangeRequest, "key" | "rangeEnd"> {
+  return {
+    key: concatBytes([name, bytesFromText("/")]),
+    // The character after the slash.
+    rangeEnd: concatBytes([name, bytesFromText("0")]),
+  };
+}
+
+/** Waits for its turn. Whoever gives up leaves nothing behind. */
+export async function takeTurn(
+  door: ClusterHandler,
+  asked: Asked<{
+    readonly name: Uint8Array;
+    readonly lease: bigint;
+    readonly value: Uint8Array;
+  }>,
+): Promise<Turn> {
+  const { request, caller } = asked;
+  const turn = await queueUp(door, asked);
+  try {
+    await othersGone(door, { request: { name: request.name, before: turn.revision }, caller });
+    return turn;
+  } catch (error) {
+    await giveUpTurn(door, { request: turn, caller });
+    throw error;
+  }
+}
+
+async function queueUp(
+  door: ClusterHandler,
+  { request, caller }: Parameters<typeof takeTurn>[1],
+): Promise<Turn> {
+  const { name, value } = request;
+  const granting = { request: { id: 0n, ttl: leaseSeconds }, caller };
+  const lease = request.lease === 0n ? (await grantLease(door, granting)).id : request.lease;
+  const key = concatBytes([keysUnder(name).key, bytesFromText(lease.toString(16))]);
+  const requestPut = { ...etcd.putRequestWire.empty(), key, value, lease };
+  const requestRange = { ...etcd.rangeRequestWire.empty(), key };
+  const operation = etcd.requestOpWire.empty();
+  const txn = {
+    compare: [createdAt(key, 0n)],
+    success: [{ ...operation, requestPut }],
+    failure: [{ ...operation, requestRange }],
+  };
+  const outcome = await door.propose({ txn }, caller);
+  assert(outcome.kind === "txn", "a transaction is answered as one");
+  const { succeeded, responses } = outcome.response;
+  if (succeeded) return { key, revision: BigInt(outcome.revision), lease };
+  // This lease has a place already.
+  const known = defined(responses[0]?.responseRange?.kvs[0], "the key that exists was read");
+  return { key, revision: known.createRevision, lease };
+}
+
+/** Waits for the youngest of those before, then looks again: so each deletion wakes one. */
+async function othersGone(
+  door: ClusterHandler,
+  { request, caller }: Asked<{ readonly name: Uint8Array; readonly before: bigint }>,
+): Promise<void> {
+  for (;;) {
+    const { machine } = door.backend;
+    const range = {
+      ...etcd.rangeRequestWire.empty(),
+      ...keysUnder(request.name),
+      sortTarget: etcd.sortTarget.create,
+      sortOrder: etcd.sortOrder.descend,
+      maxCreateRevision: request.before - 1n,
+    };
+    door.assertAllowed({ range }, caller);
+    const { revision } = machine;
+    const other = machine.first(range);
+    if (other === undefined) return;
+    const filters = [etcd.watchFilter.noput];
+    const deletion = { key: other.key, filters, startRevision: BigInt(revision + 1) };
+    await changed(door, { request: deletion, caller });
+  }
+}
+
+/** Undefined if the key was deleted meanwhile, even if its lease id was granted again. */
+export function keyOfTurn(
+  door: ClusterHandler,
+  { key, revision }: Turn,
+): etcd.KeyValue | undefined {
+  const own = door.backend.machine.first({ ...etcd.rangeRequestWire.empty(), key });
+  return own?.createRevision === revision ? own : undefined;
+}
+
+/** Only if the key is still the same: the lease may have ended, and somebody else begun. */
+export async function giveUpTurn(
+  door: ClusterHandler,
+  { request: { key, revision }, caller }: Asked<Pick<Turn, "key" | "revision">>,
+): Promise<number> {
+  const requestDeleteRange = { ...etcd.deleteRangeRequestWire.empty(), key };
+  const success = [{ ...etcd.requestOpWire.empty(), requestDeleteRange }];
+  const txn = { compare: [createdAt(key, revision)], success, failure: [] };
+  return (await door.propose({ txn }, caller)).revision;
+}
+
+export function createdAt(key: Uint8Array, createRevision: bigint): etcd.Compare {
+  const target = etcd.compareTarget.create;
+  return { ...etcd.compareWire.empty(), key, target, createRevision, rangeEnd: emptyBytes };
+}
+
+/** Resolves with the first event of a watch. @throws GrpcError once the caller is gone. */
+export function changed(
+  door: ClusterHandler,
+  { request, caller }: Asked<Partial<etcd.WatchCreateRequest>>,
+): Promise<void> {
+  const { signal } = caller;
+  return new Promise((resolve, reject) => {
+    const look = (): void => {
+      if (watcher.take(1) === undefined && !signal.aborted) return;
+      watcher.cancel();
+      signal.removeEventListener("abort", look);
+      if (signal.aborted) reject(signal.reason);
+      else resolve();
+    };
+    const whole = { ...etcd.watchCreateRequestWire.empty(), ...request };
+    const watcher = door.backend.machine.watch(whole, look);
+    signal.addEventListener("abort", look, { once: true });
+    look();
+  });
+}

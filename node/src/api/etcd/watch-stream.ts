@@ -1,0 +1,233 @@
+/**
+ * One stream of watches. Whoever reads slowly costs no memory: a watch is a place in the history,
+ * and its next events are read when the client has taken the last ones.
+ */
+import { once } from "node:events";
+import { etcd } from "@pyralog/chain/codec";
+import { textWithStatus } from "@pyralog/grpc";
+import { checkWatchRequest, ClusterError, type Watcher } from "#cluster/mvcc";
+import type { ClusterHandler } from "./cluster-handler.ts";
+import { fragmentsOf } from "./fragments.ts";
+import type { StreamCall } from "#api/grpc";
+import { etcdLimits as limits } from "./limits.ts";
+
+interface Watch {
+  readonly id: bigint;
+  readonly request: etcd.WatchCreateRequest;
+  watcher: Watcher;
+  /** Nothing was sent for it since the last look. */
+  isQuiet: boolean;
+}
+
+/** Stands for no watch, or for all of them. */
+const noWatchId = -1n;
+
+export class WatchStream {
+  readonly #door: ClusterHandler;
+  readonly #call: StreamCall<etcd.WatchRequest, etcd.WatchResponse>;
+  readonly #watches = new Map<bigint, Watch>();
+  /** Watches that may have something to take. */
+  readonly #ready = new Set<Watch>();
+  readonly #controls: etcd.WatchResponse[] = [];
+  #nextId = 0n;
+  #isProgressAsked = false;
+  #isOver = false;
+  #wakeSender: (() => void) | undefined;
+  #wakeReceiver: (() => void) | undefined;
+
+  constructor(door: ClusterHandler, call: StreamCall<etcd.WatchRequest, etcd.WatchResponse>) {
+    this.#door = door;
+    this.#call = call;
+  }
+
+  /** Until the call is over. A client that only ends its side keeps its watches, as with etcd. */
+  async run(): Promise<void> {
+    const { signal } = this.#call;
+    if (signal.aborted) return;
+    const over = once(signal, "abort");
+    const timer = setInterval(() => this.#tellProgress(), limits.watchProgressMs).unref();
+    try {
+      await Promise.race([this.#receive().then(() => over), this.#send(), over]);
+    } finally {
+      clearInterval(timer);
+      this.#isOver = true;
+      for (const id of this.#watches.keys()) this.#remove(id);
+      this.#wakeSender?.();
+      this.#wakeReceiver?.();
+    }
+  }
+
+  async #receive(): Promise<void> {
+    for (;;) {
+      while (this.#controls.length >= limits.watchControlsMax && !this.#isOver) {
+        await new Promise<void>((resolve) => {
+          this.#wakeReceiver = resolve;
+        });
+      }
+      const request = await this.#call.receive();
+      // Nobody would remove a watch that is created after the end.
+      if (request === undefined || this.#isOver) return;
+      if (request.createRequest !== undefined) this.#create(request.createRequest);
+      if (request.cancelRequest !== undefined) this.#cancel(request.cancelRequest.watchId);
+      if (request.progressRequest !== undefined) this.#isProgressAsked = true;
+      this.#wakeSender?.();
+    }
+  }
+
+  async #send(): Promise<void> {
+    while (!this.#isOver) {
+      const control = this.#controls.shift();
+      if (control !== undefined) {
+        this.#wakeReceiver?.();
+        await this.#call.send(control);
+        continue;
+      }
+      const [watch] = this.#ready;
+      if (watch !== undefined) {
+        await this.#sendNext(watch);
+        continue;
+      }
+      if (this.#isProgressAsked) {
+        await this.#answerProgress();
+        continue;
+      }
+      await new Promise<void>((resolve) => {
+        this.#wakeSender = resolve;
+      });
+    }
+  }
+
+  #create(request: etcd.WatchCreateRequest): void {
+    const asked = keptOf(request);
+    const cancelReason = this.#refusalOf(asked);
+    if (cancelReason !== undefined) {
+      this.#control({ watchId: noWatchId, created: true, canceled: true, cancelReason });
+      return;
+    }
+    const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
+    const wake = (): void => {
+      this.#ready.add(watch);
+      this.#wakeSender?.();
+    };
+    const watcher = this.#door.backend.machine.watch(asked, wake);
+    const watch: Watch = { id, request: asked, watcher, isQuiet: false };
+    this.#watches.set(id, watch);
+    this.#door.watchQuota.take(asked);
+    this.#ready.add(watch);
+    this.#control({ watchId: id, created: true });
+  }
+
+  /** Why it cannot be watched, in the words that a client is told; nothing where it can. */
+  #refusalOf(request: etcd.WatchCreateRequest): string | undefined {
+    if (request.startRevision < 0n) return new ClusterError("REVISION_COMPACTED").message;
+    const denied = this.#accessRefusalOf(request);
+    // Here alone the original tells the status inside of the text.
+    if (denied !== undefined) return textWithStatus(denied);
+    return (checkWatchRequest(request) ?? this.#placeRefusalOf(request))?.message;
+  }
+
+  #placeRefusalOf(request: etcd.WatchCreateRequest): ClusterError | undefined {
+    const { watchId } = request;
+    if (watchId !== 0n && this.#watches.has(watchId)) return new ClusterError("WATCH_ID_DUPLICATE");
+    const isFull =
+      this.#watches.size >= limits.watchesPerStreamMax ||
+      !this.#door.watchQuota.hasRoomFor(request);
+    return isFull ? new ClusterError("REQUESTS_TOO_MANY") : undefined;
+  }
+
+  #accessRefusalOf({ key, rangeEnd }: etcd.WatchCreateRequest): ClusterError | undefined {
+    try {
+      const range = { ...etcd.rangeRequestWire.empty(), key, rangeEnd };
+      this.#door.assertAllowed({ range }, this.#call);
+      return undefined;
+    } catch (error) {
+      if (error instanceof ClusterError) return error;
+      throw error;
+    }
+  }
+
+  #freeId(): bigint {
+    while (this.#watches.has(this.#nextId)) this.#nextId++;
+    return this.#nextId++;
+  }
+
+  #cancel(id: bigint): void {
+    if (this.#remove(id)) this.#control({ watchId: id, canceled: true });
+  }
+
+  #remove(id: bigint): boolean {
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return false;
+    watch.watcher.cancel();
+    this.#door.watchQuota.give(watch.request);
+    this.#ready.delete(watch);
+    return this.#watches.delete(id);
+  }
+
+  /** What is next for one watch; then the others have their turn. */
+  async #sendNext(watch: Watch): Promise<void> {
+    this.#ready.delete(watch);
+    const batch = watch.watcher.take(limits.watchBatchBytes);
+    if (batch === undefined) return;
+    if (batch.kind === "compacted") {
+      this.#remove(watch.id);
+      const compactRevision = BigInt(batch.compactRevision);
+      // No revision of its own: the client goes on from the compacted one.
+      const ended = { watchId: watch.id, canceled: true, compactRevision };
+      await this.#call.send(this.#response(ended, 0));
+      return;
+    }
+    this.#ready.add(watch);
+    watch.isQuiet = false;
+    const { events, revision } = batch;
+    // Clients take a response without events for a notice of progress.
+    if (events.length === 0) return;
+    const response = this.#response({ watchId: watch.id, events }, revision);
+    const isWhole = !watch.request.fragment;
+    for (const part of isWhole ? [response] : fragmentsOf(response, limits.messageBytesMax)) {
+      await this.#call.send(part);
+    }
+  }
+
+  /** Everything up to the present was sent, to all watches of the stream. */
+  async #answerProgress(): Promise<void> {
+    this.#isProgressAsked = false;
+    const { revision } = this.#door.backend.machine;
+    const watches = [...this.#watches.values()];
+    const isAhead = watches.some(({ request }) => request.startRevision > BigInt(revision));
+    if (watches.length === 0 || isAhead) return;
+    await this.#call.send(this.#response({ watchId: noWatchId }, revision));
+  }
+
+  #tellProgress(): void {
+    for (const watch of this.#watches.values()) {
+      const { id, request, watcher, isQuiet } = watch;
+      if (request.progressNotify && isQuiet && !this.#ready.has(watch)) {
+        this.#control({ watchId: id }, watcher.progress());
+      }
+      watch.isQuiet = true;
+    }
+    this.#wakeSender?.();
+  }
+
+  #control(response: Partial<etcd.WatchResponse>, revision?: number): void {
+    this.#controls.push(this.#response(response, revision));
+  }
+
+  #response(response: Partial<etcd.WatchResponse>, revision?: number): etcd.WatchResponse {
+    const header = this.#door.header(revision);
+    return { ...etcd.watchResponseWire.empty(), ...response, header };
+  }
+}
+
+/** No more than the quota counts: a view of the message would keep all of its bytes alive. */
+function keptOf(request: etcd.WatchCreateRequest): etcd.WatchCreateRequest {
+  const { key, rangeEnd, filters } = request;
+  return {
+    ...request,
+    // The empty key means the first one.
+    key: key.length === 0 ? new Uint8Array(1) : new Uint8Array(key),
+    rangeEnd: new Uint8Array(rangeEnd),
+    filters: Object.values(etcd.watchFilter).filter((filter) => filters.includes(filter)),
+  };
+}

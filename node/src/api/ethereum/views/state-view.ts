@@ -1,0 +1,45 @@
+/** Accounts and calls, asked of the contracts' module at a height that the node keeps. */
+import type { Message } from "@pyralog/chain/codec";
+import { EthereumError } from "../ethereum-error.ts";
+import { questionWires } from "../wires.ts";
+import type { ChainView } from "../chain-view.ts";
+import { ask, type Query } from "./ask.ts";
+
+export function createStateView(query: Query): ChainView["states"] {
+  const answer = async <Request, Response>(
+    name: keyof typeof questionWires,
+    question: {
+      readonly wires: { readonly request: Message<Request>; readonly response: Message<Response> };
+      readonly request: Request;
+      readonly height?: bigint | undefined;
+    },
+  ): Promise<Response> => {
+    const answered = await ask(query, { path: questionPath(name), ...question });
+    if (answered.kind === "ok") return answered.value;
+    throw new EthereumError({ code: "REFUSED", message: reasonOf(answered.error) });
+  };
+  const { Account, Storage, Call, Estimate, Params } = questionWires;
+  return {
+    params: () => answer("Params", { wires: Params, request: {} }),
+    account: async (address, height) => {
+      const account = await answer("Account", { wires: Account, request: { address }, height });
+      return { ...account, balance: BigInt(account.balance) };
+    },
+    storage: async (place, height) =>
+      (await answer("Storage", { wires: Storage, request: place, height })).value,
+    call: async (request, height) => {
+      const called = await answer("Call", { wires: Call, request, height });
+      return { ...called, gas: called.gasUsed };
+    },
+    estimate: (request, height) => answer("Estimate", { wires: Estimate, request, height }),
+  };
+}
+
+export function questionPath(name: keyof typeof questionWires): string {
+  return `/pyralog.evm.v1.Query/${name}`;
+}
+
+/** Without the gRPC wrapping that Cosmos clients expect. */
+function reasonOf(log: string): string {
+  return /^rpc error: code = \w+ desc = (.*?)(?:: invalid request)?$/.exec(log)?.[1] ?? log;
+}

@@ -1,0 +1,18 @@
+/**
+ * The gRPC server: calls, streams, deadlines, flow control and TLS. It knows no service.
+ */
+export type { GrpcCall } from "./call.ts";
+export type { Calls } from "./calls.ts";
+export type { TlsFiles, TlsSettings } from "./certificates.ts";
+export { GrpcServer, type HttpExchange } from "./grpc-server.ts";
+export { grpcLimits } from "./limits.ts";
+export {
+  streaming,
+  unary,
+  type Caller,
+  type Method,
+  type Methods,
+  type StreamCall,
+} from "./method.ts";
+export { timeoutMsFrom } from "./timeout.ts";
+export { pieceBytes, type Decoder, type Transport } from "./transport.ts";

@@ -1,0 +1,14 @@
+/**
+ * What the JSON-RPC ports share: the HTTP listener, WebSockets, Host and Origin checks, and the
+ * bounds on what clients make a node hold.
+ */
+export { ClientMemory } from "./client-memory.ts";
+export type { Client } from "./client.ts";
+export type { HttpReply } from "./http-reply.ts";
+export { limits, limits as rpcLimits, type ListenerSettings, type RpcSettings } from "./limits.ts";
+export { createListener, type RpcServer } from "./listener.ts";
+export { closed, listening } from "./listening.ts";
+export { RequestBodies } from "./request-bodies.ts";
+export { answerToText, errorToText, JsonText, type Answer } from "./response.ts";
+export { numberOfCode, refusal, RpcError } from "./rpc-error.ts";
+export { remoteOf, WebSocketHandler } from "./websocket-handler.ts";

@@ -1,0 +1,68 @@
+/** What one node gives to all its clients together, and to each. */
+import { assert } from "@pyralog/chain/base";
+
+/** Where clients connect, and who may. */
+export interface ListenerSettings {
+  readonly listen: { readonly host: string; readonly port: number };
+  /** Names, besides the loopback's own, under which a loopback listener may be addressed. */
+  readonly hostNames?: readonly string[];
+  readonly corsAllowedOrigins: readonly string[];
+  /** Any unless given. */
+  readonly websocketAllowedOrigins?: readonly string[];
+  /** What the section of config.toml is called that holds all this; `rpc` unless given. */
+  readonly section?: string;
+}
+
+/** What the operator sets. */
+export interface RpcSettings extends ListenerSettings {
+  readonly bodyBytesMax: number;
+  readonly batchRequestsMax: number;
+  readonly subscriptionClientsMax: number;
+  readonly subscriptionsPerClientMax: number;
+  readonly broadcastCommitTimeoutMs: number;
+}
+
+export const limits = {
+  connectionsMax: 900,
+  /** Calls of one batch that are begun in one turn of the event loop. */
+  joinedCallsMax: 32,
+  /** Of a search or a subscription. */
+  queryBytesMax: 512,
+  /** Transactions of one page of a search, which are written in one turn of the event loop. */
+  pageTxBytesMax: 8 * 1024 * 1024,
+  headerBytesMax: 32 * 1024,
+  headersTimeoutMs: 10_000,
+  /** For a whole request, body included. */
+  requestTimeoutMs: 10_000,
+  keepAliveMs: 60_000,
+  /** Bytes of bodies being read, of all connections together. */
+  bodyBytesInFlightMax: 64 * 1024 * 1024,
+  /** Bytes of answers that clients have not taken yet, of all connections together. */
+  replyBytesInFlightMax: 128 * 1024 * 1024,
+  /** An answer of this size is given however many wait. */
+  replyBytesAlways: 64 * 1024,
+  /** Events that may wait for one WebSocket client before it is cut off. Answers slow it down. */
+  socketBufferBytesMax: 16 * 1024 * 1024,
+  /** And all of them together; beyond it, whoever has the most waiting is cut off. */
+  socketBuffersBytesMax: 128 * 1024 * 1024,
+  /** Bytes of WebSocket messages that have not arrived whole, of all clients together. */
+  socketUnreadBytesMax: 64 * 1024 * 1024,
+  /** Requests of one WebSocket client that wait; beyond it, the client is not read from. */
+  socketRequestBytesMax: 64 * 1024,
+  /** Events that wait to be matched, and the bytes of their blocks. A block is one. */
+  eventsQueuedMax: 1000,
+  eventBytesQueuedMax: 64 * 1024 * 1024,
+  pingIntervalMs: 27_000,
+  /** Without any sign of life for so long, a WebSocket client is gone. */
+  silenceMaxMs: 30_000,
+} as const;
+
+assert(
+  limits.socketBuffersBytesMax > limits.socketBufferBytesMax,
+  "one client's buffer is within those of all",
+);
+assert(limits.pingIntervalMs < limits.silenceMaxMs, "a client is asked before it is given up");
+assert(
+  limits.keepAliveMs > limits.requestTimeoutMs,
+  "a connection outlives the slowest request on it",
+);

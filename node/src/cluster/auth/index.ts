@@ -1,0 +1,7 @@
+/**
+ * Users, roles, permissions and tokens, with etcd's semantics. Pure.
+ */
+export { nobody, type Identity } from "./access.ts";
+export { Auth } from "./auth.ts";
+export { checkTxnAccess, type KeyAccess } from "./request-access.ts";
+export { tokenLimits } from "./tokens.ts";

@@ -1,0 +1,247 @@
+/**
+ * Applies what is committed to the one state of this member, and answers whoever waits for it. The
+ * first group's log gives the order: it names the entries of the other groups that come next.
+ */
+import { refused, type Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError, decodeLogEntry } from "#cluster/mvcc";
+import type { Clock, Timers } from "#ports";
+import {
+  confChangeType,
+  decodeConfChange,
+  entryType,
+  none,
+  type ConfChange,
+  type Entry,
+} from "#cluster/raft";
+import type { Group } from "./group.ts";
+import { clusterLimits } from "./limits.ts";
+import type { PartitionGroups } from "./partition-groups.ts";
+import type { Answer } from "./proposals.ts";
+import type { SavedState } from "./saved-state.ts";
+
+const noRequest = etcd.internalRaftRequestWire.empty();
+
+/** Ends with the entries that have to wait for one of another group. */
+type Applying = Work<readonly Entry[]>;
+
+interface Caller {
+  readonly resolve: (isReplaced: boolean) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** Entries of the first group that wait for one of another. */
+interface Waiting extends Caller {
+  readonly entries: readonly Entry[];
+}
+
+export class Applier {
+  readonly #state: SavedState;
+  readonly #first: Group;
+  readonly #others: PartitionGroups;
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  #waiting: Waiting | undefined;
+  #isClosed = false;
+
+  constructor(parts: {
+    readonly state: SavedState;
+    readonly first: Group;
+    readonly others: PartitionGroups;
+    readonly clock: Clock;
+    readonly timers: Timers;
+  }) {
+    this.#clock = parts.clock;
+    this.#timers = parts.timers;
+    this.#state = parts.state;
+    this.#first = parts.first;
+    this.#others = parts.others;
+  }
+
+  get isWaiting(): boolean {
+    return this.#waiting !== undefined;
+  }
+
+  /**
+   * Entries of the first group. Where they take long, or one of another group is missing here, the
+   * promise of whether another state has taken the place of ours meanwhile.
+   */
+  apply(entries: readonly Entry[]): Promise<boolean> | undefined {
+    const work = this.#applyAll(entries);
+    const left = this.#runSlice(work);
+    if (left?.length === 0) return undefined;
+    const done = new Promise<boolean>((resolve, reject) => {
+      this.#goOnWith(work, { left, caller: { resolve, reject } });
+    });
+    // The group awaits its log's sync first.
+    done.catch(() => undefined);
+    return done;
+  }
+
+  /** The log of another group has grown. */
+  goOn(): void {
+    const waiting = this.#waiting;
+    if (waiting === undefined) return;
+    this.#waiting = undefined;
+    const work = this.#applyAll(waiting.entries);
+    this.#goOnWith(work, { left: this.#runSlice(work), caller: waiting });
+  }
+
+  /** Where entries are missing, a later state helps as well. */
+  async replace(install: () => Promise<void>): Promise<void> {
+    const waiting = this.#waiting;
+    if (waiting === undefined) return;
+    this.#waiting = undefined;
+    await install();
+    waiting.resolve(true);
+  }
+
+  /** Nothing waits any more. */
+  close(): void {
+    this.#isClosed = true;
+    const waiting = this.#waiting;
+    this.#waiting = undefined;
+    waiting?.resolve(false);
+  }
+
+  /** Returns undefined if the work has to pause. */
+  #runSlice(work: Applying): readonly Entry[] | undefined {
+    const endMs = this.#clock.monotonicMs() + clusterLimits.applySliceMs;
+    for (let steps = 0; steps < clusterLimits.applySliceSteps; steps++) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      if (this.#clock.monotonicMs() >= endMs) break;
+    }
+    return undefined;
+  }
+
+  #goOnWith(
+    work: Applying,
+    { left, caller }: { readonly left: readonly Entry[] | undefined; readonly caller: Caller },
+  ): void {
+    if (left === undefined) {
+      const resume = (): void => {
+        this.#state.applying = undefined;
+        this.#goOnWith(work, { left: this.#runSlice(work), caller });
+      };
+      this.#state.applying = this.#timers.pause().then(resume).catch(caller.reject);
+    } else if (left.length === 0 || this.#isClosed) caller.resolve(false);
+    else this.#waiting = { ...caller, entries: left };
+  }
+
+  *#applyAll(entries: readonly Entry[]): Applying {
+    let done = 0;
+    for (const entry of entries) {
+      // A state that came from another member may be ahead of the log it came with.
+      if (entry.index > this.#state.place.index && !(yield* this.#applyEntry(entry))) {
+        return entries.slice(done);
+      }
+      done++;
+    }
+    return [];
+  }
+
+  /**
+   * False where it has to wait.
+   * @yields within a long entry
+   */
+  *#applyEntry(entry: Entry): Work<boolean> {
+    if (entry.type === entryType.confChange) this.#applyChange(entry);
+    else if (!(yield* this.#applyRequest(entry))) return false;
+    if (entry.term > this.#state.place.term) {
+      this.#state.machine.across.leaderChanged();
+      this.#first.passed(entry.term);
+    }
+    this.#state.place = { index: entry.index, term: entry.term };
+    this.#state.replayBytes += entry.data.length;
+    return true;
+  }
+
+  *#applyRequest({ index, data }: Entry): Work<boolean> {
+    const request = data.length === 0 ? noRequest : decodeLogEntry(data);
+    const { clusterMemberAttrSet: described, partitions } = request;
+    if (partitions?.order !== undefined && !(yield* this.#applyOrder(partitions.order)))
+      return false;
+    if (described?.attributes !== undefined) {
+      const member = this.#state.members.get(Number(described.memberId));
+      if (member !== undefined) this.#state.members.set({ ...member, ...described.attributes });
+    }
+    const error = partitions?.split === undefined ? undefined : this.#split(partitions.split.key);
+    const answer = yield* this.#state.machine.applyInSteps({ index, request });
+    if (request.id > 0n) {
+      this.#first.settle(Number(request.id), error === undefined ? answer : refused(error));
+    }
+    return true;
+  }
+
+  /**
+   * What the entry names is committed, so that an entry of the same term here is the same.
+   * @yields within a long entry
+   */
+  *#applyOrder({ group, index, term }: etcd.PartitionOrder): Work<boolean> {
+    const { partitions, machine } = this.#state;
+    const known = partitions.group(group);
+    // Others have taken its place, or it was told twice.
+    if (known === undefined || index <= known.place.index) return true;
+    const entries = this.#others.entriesFrom(known, { index, term });
+    if (entries === undefined) return false;
+    const answering = this.#others.get(group);
+    let passed = known.place.term;
+    for (const entry of entries) {
+      if (entry.data.length > 0) {
+        const request = decodeLogEntry(entry.data);
+        const answer = yield* machine.applyBefore(request);
+        answering?.settle(Number(request.id), answer);
+      }
+      this.#state.replayBytes += entry.data.length;
+      if (entry.term > passed) answering?.passed(entry.term);
+      passed = entry.term;
+    }
+    if (partitions.applied(group, { index, term })) this.#others.follow();
+    return true;
+  }
+
+  #split(key: Uint8Array): ClusterError | undefined {
+    const error = this.#state.partitions.split(key, this.#state.confState);
+    if (error === undefined) this.#others.follow();
+    return error;
+  }
+
+  #applyChange({ index, data }: Entry): void {
+    const change = decodeConfChange(data);
+    const error = this.#refusalOf(change);
+    const accepted = error === undefined ? change : { ...change, nodeId: none };
+    this.#state.confState = this.#first.applyConfChange(accepted);
+    if (error === undefined) this.#changeMembers(change);
+    const outcome = this.#state.machine.apply({ index, request: noRequest });
+    const answer: Answer = error === undefined ? outcome : refused(error);
+    this.#first.settle(change.id, answer);
+  }
+
+  /** Every member decides alike, whoever proposed the change. */
+  #refusalOf({ type, nodeId, context }: ConfChange): ClusterError | undefined {
+    const { members } = this.#state;
+    const known = members.get(nodeId);
+    if (type === confChangeType.removeNode || type === confChangeType.updateNode) {
+      return known === undefined ? new ClusterError("MEMBER_NOT_FOUND") : undefined;
+    }
+    const { isLearner, peerUrls } = etcd.memberWire.decode(context);
+    if (known !== undefined) {
+      const isPromotion = known.isLearner && !isLearner;
+      return isPromotion ? undefined : new ClusterError("MEMBER_EXISTS");
+    }
+    const isTaken = members
+      .list()
+      .some((one) => one.peerUrls.some((url) => peerUrls.includes(url)));
+    return isTaken ? new ClusterError("PEER_URL_EXISTS") : undefined;
+  }
+
+  #changeMembers({ type, nodeId, context }: ConfChange): void {
+    const { members, partitions, confState } = this.#state;
+    if (type === confChangeType.removeNode) members.remove(nodeId);
+    else members.set(etcd.memberWire.decode(context));
+    if (type === confChangeType.updateNode || partitions.isWhole) return;
+    partitions.renew(confState);
+    this.#others.follow();
+  }
+}

@@ -1,0 +1,79 @@
+/**
+ * Writes to keys that a transaction across clusters holds. The log has refused them, so they have
+ * not happened; they are proposed again once the keys are free, and given up after a while. Reads
+ * wait here as well, where the cluster has yet to hear what the chain decided.
+ */
+import { refused } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+import type { KeyValueMachine } from "#cluster/machine";
+import type { Clock } from "#ports";
+import { clusterLimits } from "./limits.ts";
+import type { Answer } from "./proposals.ts";
+
+type Request = Partial<etcd.InternalRaftRequest>;
+
+interface Waiting {
+  readonly request: Request;
+  readonly endMs: number;
+  readonly resolve: (isFree: boolean) => void;
+}
+
+export class BlockedWrites {
+  readonly #clock: Clock;
+  readonly #machine: () => KeyValueMachine;
+  /** In the order of their ends, but for those that were proposed in vain. */
+  readonly #waiting = new Set<Waiting>();
+
+  constructor(parts: { readonly clock: Clock; readonly machine: () => KeyValueMachine }) {
+    this.#clock = parts.clock;
+    this.#machine = parts.machine;
+  }
+
+  /** The last answer to a request that was refused since keys are held, once they are free. */
+  async again(request: Request, propose: () => Promise<Answer>): Promise<Answer> {
+    const endMs = this.#clock.monotonicMs() + clusterLimits.heldMsMax;
+    while (await this.#freed(request, endMs)) {
+      const answer = await propose();
+      if (!isHeld(answer)) return answer;
+    }
+    return refused(this.#machine().across.checkFree(request) ?? new ClusterError("KEY_HELD"));
+  }
+
+  /** Resolves when the cluster knows what the chain decided on these keys. @throws ClusterError */
+  async followed(read: Pick<Request, "range" | "txn">): Promise<void> {
+    const error = this.#machine().across.checkFollowed(read);
+    if (error === undefined) return;
+    // Waiting does not help where an administrator has to act.
+    if (error.code === "KEY_IN_DOUBT") throw error;
+    const endMs = this.#clock.monotonicMs() + clusterLimits.heldMsMax;
+    if (await this.#freed(read, endMs)) return;
+    throw this.#machine().across.checkFollowed(read) ?? error;
+  }
+
+  tick(): void {
+    const now = this.#clock.monotonicMs();
+    for (const waiting of this.#waiting) {
+      const error = this.#machine().across.checkFree(waiting.request);
+      const isFree = error === undefined;
+      if (!isFree && error.code !== "KEY_IN_DOUBT" && waiting.endMs > now) continue;
+      this.#waiting.delete(waiting);
+      waiting.resolve(isFree);
+    }
+  }
+
+  close(): void {
+    for (const { resolve } of this.#waiting) resolve(false);
+    this.#waiting.clear();
+  }
+
+  #freed(request: Request, endMs: number): Promise<boolean> {
+    if (this.#waiting.size >= clusterLimits.heldWritesMax) return Promise.resolve(false);
+    return new Promise((resolve) => this.#waiting.add({ request, endMs, resolve }));
+  }
+}
+
+export function isHeld(answer: Answer): boolean {
+  if (answer.kind === "ok") return false;
+  return answer.error.code === "KEY_HELD" || answer.error.code === "CHAIN_BEHIND";
+}

@@ -1,0 +1,99 @@
+/** Saves the state now and then, and lets the log forget what no follower is likely to need. */
+import type { MemoryStorage } from "#cluster/raft";
+import type { RaftLog } from "#cluster/stores";
+import { emptyBytes } from "@pyralog/chain/base";
+import type { PartitionGroup } from "#cluster/partitions";
+import type { Group } from "./group.ts";
+import { clusterLimits } from "./limits.ts";
+import type { SavedState } from "./saved-state.ts";
+
+/** When the state is saved, and how much of the log stays behind it. */
+export type CheckpointLimits = Record<
+  "checkpointBytes" | "checkpointEntries" | "entriesKept" | "entriesKeptBytes",
+  number
+>;
+
+export class Checkpoints {
+  readonly #state: SavedState;
+  readonly #raftLog: RaftLog;
+  readonly #groupOf: (number: number) => Group | undefined;
+  readonly #limits: CheckpointLimits;
+  #savedIndex: number;
+  #running: Promise<void> | undefined;
+
+  constructor(parts: {
+    readonly state: SavedState;
+    readonly raftLog: RaftLog;
+    /** Nothing where it does not run here. */
+    readonly groupOf: (number: number) => Group | undefined;
+    readonly limits?: Partial<CheckpointLimits> | undefined;
+  }) {
+    this.#limits = { ...clusterLimits, ...parts.limits };
+    this.#state = parts.state;
+    this.#raftLog = parts.raftLog;
+    this.#groupOf = parts.groupOf;
+    this.#savedIndex = parts.state.place.index;
+  }
+
+  /** To be called after entries were applied. */
+  consider(failed: (error: unknown) => void): void {
+    const { place, machine, replayBytes } = this.#state;
+    const { checkpointBytes, checkpointEntries } = this.#limits;
+    const isDue =
+      place.index - this.#savedIndex >= checkpointEntries ||
+      replayBytes >= clusterLimits.checkpointLogBytes ||
+      machine.unsavedBytes >= checkpointBytes;
+    if (isDue && this.#running === undefined) this.#make().catch(failed);
+  }
+
+  idle(): Promise<void> {
+    return this.#running ?? Promise.resolve();
+  }
+
+  /** Saves all that is applied by now, so that nothing is left to replay. */
+  async flush(): Promise<void> {
+    await this.idle();
+    await (this.#running ?? this.#make());
+  }
+
+  #make(): Promise<void> {
+    this.#running = this.#save().finally(() => {
+      this.#running = undefined;
+    });
+    return this.#running;
+  }
+
+  async #save(): Promise<void> {
+    const { place, confState, partitions } = await this.#state.saveAll();
+    this.#savedIndex = place.index;
+    await this.#shorten({ number: 0, place, confState });
+    for (const group of partitions.groups()) await this.#shorten(group);
+    this.#raftLog.forget((group) => partitions.isOver(group) && this.#groupOf(group) === undefined);
+  }
+
+  async #shorten({ number, place, confState }: PartitionGroup): Promise<void> {
+    const group = this.#groupOf(number);
+    if (group === undefined) return;
+    const { storage, status } = group;
+    // The state of another member may be ahead of this log.
+    const index = Math.min(place.index, status.applied);
+    if (index > storage.snapshot().metadata.index) {
+      storage.createSnapshot(index, { data: emptyBytes, confState });
+    }
+    await this.#raftLog.compact(number, this.#firstKept(storage, index));
+  }
+
+  /** The entry from which on a follower can go on by the log alone. */
+  #firstKept(storage: MemoryStorage, saved: number): number {
+    const first = storage.firstIndex();
+    const { entriesKept, entriesKeptBytes } = this.#limits;
+    if (saved < first) return first;
+    const entries = storage.entries(first, saved + 1, Number.MAX_SAFE_INTEGER);
+    let bytes = 0;
+    const last = entries.findLastIndex(({ data, index }) => {
+      bytes += data.length;
+      return bytes > entriesKeptBytes || index <= saved - entriesKept;
+    });
+    return first + last + 1;
+  }
+}

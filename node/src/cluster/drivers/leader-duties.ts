@@ -1,0 +1,156 @@
+/**
+ * What the leader alone does: it ends leases, compacts the history that is older than an hour, and
+ * answers what other members cannot know.
+ */
+import { ClusterError, LeaseClock } from "#cluster/mvcc";
+import type { Clock } from "#ports";
+import type { Group } from "./group.ts";
+import { RevisionHistory } from "./revision-history.ts";
+import { IdIssuer } from "./id-issuer.ts";
+import { clusterLimits } from "./limits.ts";
+import { LogReservations } from "./log-reservations.ts";
+import type { Answer } from "./proposals.ts";
+import type { Asked } from "./peer-requests.ts";
+import type { SavedState } from "./saved-state.ts";
+
+const { tickMs, electionTicks } = clusterLimits;
+const leasesEveryMs = 500;
+/** A learner may be promoted when so little of the log is missing, as etcd has it. */
+const readyPercent = 90n;
+
+export class LeaderDuties {
+  readonly #group: Group;
+  readonly #state: SavedState;
+  readonly #clock: Clock;
+  readonly #history = new RevisionHistory();
+  #leases: LeaseClock;
+  /** The term in which this member leads. */
+  #term = 0;
+  #leasesMs = 0;
+  #ids: { readonly term: number; readonly giver: IdIssuer } | undefined;
+  readonly #ending = new Map<bigint, Promise<Answer>>();
+
+  constructor(parts: { readonly group: Group; readonly state: SavedState; readonly clock: Clock }) {
+    this.#group = parts.group;
+    this.#state = parts.state;
+    this.#clock = parts.clock;
+    this.#leases = new LeaseClock(parts.state.machine.leases);
+  }
+
+  tick(): void {
+    const { role, hardState } = this.#group.status;
+    const now = this.#clock.monotonicMs();
+    if (role !== "leader") {
+      if (this.#term > 0) this.#resign();
+      return;
+    }
+    if (this.#term !== hardState.term) this.#begin(hardState.term, now);
+    if (now - this.#leasesMs < leasesEveryMs) return;
+    this.#leasesMs = now;
+    this.#endLeases(now);
+    const { revision, compactRevision } = this.#state.machine;
+    const old = this.#history.compactTo(revision, now);
+    if (old === undefined || old <= compactRevision) return;
+    this.#order({ compaction: { revision: BigInt(old), physical: false } });
+  }
+
+  /** @throws ClusterError */
+  async answer(asked: Asked): Promise<bigint> {
+    const { keepAlive, timeToLive, promote, allocateIds } = asked;
+    const { role, hardState } = this.#group.status;
+    if (role !== "leader") throw new ClusterError("NOT_LEADER");
+    // A question may come before the first tick of a new leader.
+    if (this.#term !== hardState.term) this.#begin(hardState.term, this.#clock.monotonicMs());
+    if (keepAlive !== undefined) return this.#renew(keepAlive.lease);
+    if (timeToLive !== undefined) {
+      const now = this.#clock.monotonicMs();
+      return BigInt(this.#leases.remaining(timeToLive.lease, now));
+    }
+    if (allocateIds !== undefined) return await this.#giver().allocate(allocateIds);
+    if (promote !== undefined) this.#assertReady(promote.member);
+    return 0n;
+  }
+
+  #begin(term: number, now: number): void {
+    this.#term = term;
+    this.#leases = new LeaseClock(this.#state.machine.leases);
+    this.#leases.promote(now, tickMs * electionTicks);
+  }
+
+  #resign(): void {
+    this.#term = 0;
+    this.#leases.demote();
+    this.#history.forget();
+    this.#ending.clear();
+  }
+
+  /** Of this term: what an earlier one reserved was for it alone. */
+  #giver(): IdIssuer {
+    const { term } = this.#group.status.hardState;
+    if (this.#ids?.term !== term) {
+      const reservations = new LogReservations({ group: this.#group, term });
+      this.#ids = { term, giver: new IdIssuer({ reservations, clock: this.#clock }) };
+    }
+    return this.#ids.giver;
+  }
+
+  #endLeases(now: number): void {
+    for (const id of this.#leases.expired(now)) void this.#end(id);
+    const checkpoints = this.#leases.checkpoints(now);
+    if (checkpoints.length === 0) return;
+    this.#order({ leaseCheckpoint: { checkpoints }, decidedAt: this.#state.machine.appliedIndex });
+  }
+
+  #end(id: bigint): Promise<Answer> {
+    const begun = this.#ending.get(id);
+    if (begun !== undefined) return begun;
+    // A revocation and a new grant of the same id may be ahead of this entry in the log.
+    const decidedAt = this.#state.machine.appliedIndex;
+    const ending = this.#group.order({ leaseRevoke: { id }, decidedAt }).finally(() => {
+      this.#ending.delete(id);
+    });
+    this.#ending.set(id, ending);
+    return ending;
+  }
+
+  /** What nobody waits for: if it fails, its time comes again. */
+  #order(request: Parameters<Group["order"]>[0]): void {
+    void this.#group.order(request);
+  }
+
+  async #renew(lease: bigint): Promise<bigint> {
+    // Another may lead by now, and have ended the lease; or what granted it is not applied yet.
+    await this.#group.read();
+    const renewal = this.#leases.renew(lease, this.#clock.monotonicMs());
+    if (renewal.kind === "refused") {
+      if (renewal.error.code === "NOT_LEADER") throw renewal.error;
+      // A lease that is gone has no time, which is an answer and no refusal.
+      return this.#awaitEnd(lease);
+    }
+    const { checkpoint, ttl } = renewal.value;
+    if (checkpoint !== undefined) {
+      unwrap(await this.#group.propose({ leaseCheckpoint: { checkpoints: [checkpoint] } }));
+    }
+    return BigInt(ttl);
+  }
+
+  /** Whoever is told that a lease is gone must find none of its keys any more. */
+  async #awaitEnd(lease: bigint): Promise<bigint> {
+    if (this.#state.machine.leases.get(lease) === undefined) return 0n;
+    const answer = await this.#end(lease);
+    if (answer.kind === "refused" && answer.error.code !== "LEASE_NOT_FOUND") throw answer.error;
+    return 0n;
+  }
+
+  #assertReady(member: number): void {
+    const { progress, id } = this.#group.status;
+    if (this.#state.members.get(member) === undefined) throw new ClusterError("MEMBER_NOT_FOUND");
+    const matched = BigInt(progress.get(member)?.match ?? 0);
+    const own = BigInt(progress.get(id)?.match ?? 0);
+    if (matched * 100n < own * readyPercent) throw new ClusterError("LEARNER_NOT_READY");
+  }
+}
+
+function unwrap(answer: Answer): void {
+  if (answer.kind === "refused") throw answer.error;
+}

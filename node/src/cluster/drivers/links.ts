@@ -1,0 +1,73 @@
+/** Sends members what is for them, on the channel that has room for it. */
+import type { Members } from "#cluster/machine";
+import { messageBytesMax, type PeerId, type Wire } from "#ports";
+import { entriesBytes, messageType, type Message } from "#cluster/raft";
+import { inBatches } from "./in-batches.ts";
+import { clusterLimits } from "./limits.ts";
+import { peerMessageWire, type PeerMessage } from "./peer-messages.ts";
+
+const nothing = peerMessageWire.empty();
+/** Appends that a peer's queue had no room for: Raft sends them again. */
+const repeatable: ReadonlySet<number> = new Set([messageType.append, messageType.heartbeat]);
+
+const portion = {
+  bytesOf: ({ entries }: Message): number => entriesBytes(entries),
+  bytesMax: clusterLimits.messageBytes,
+};
+
+/** A member did not get a message of that group. */
+type Unreachable = (group: number, member: number) => void;
+
+export class Links {
+  readonly #wire: Wire;
+  readonly #members: () => Members;
+  readonly #unreachable: Unreachable;
+  /** Who spoke last to a member that does not know its cluster yet. */
+  #heard: { readonly member: number; readonly peer: PeerId } | undefined;
+
+  constructor(parts: {
+    readonly wire: Wire;
+    readonly members: () => Members;
+    readonly unreachable: Unreachable;
+  }) {
+    this.#wire = parts.wire;
+    this.#members = parts.members;
+    this.#unreachable = parts.unreachable;
+  }
+
+  /** Without this, a member that joins could answer nobody, and would never get the members. */
+  heard(member: number, peer: PeerId): void {
+    this.#heard = { member, peer };
+  }
+
+  /** Messages of a group to one member travel together, as far as they fit. */
+  sendRaft(group: number, messages: readonly Message[]): void {
+    for (const [to, all] of Map.groupBy(messages, (message) => message.to)) {
+      const kinds = [...Map.groupBy(all, isOfEntries).values()];
+      for (const raft of kinds.flatMap((kind) => inBatches(kind, portion))) {
+        if (this.send(to, { group, raft })) continue;
+        if (raft.some(({ type }) => repeatable.has(type))) this.#unreachable(group, to);
+      }
+    }
+  }
+
+  /** False when the message was not taken: the member is away, or its queue is full. */
+  send(to: number, message: Partial<PeerMessage>): boolean {
+    const speaker = this.#heard?.member === to ? this.#heard.peer : undefined;
+    const members = this.#members();
+    const peer = members.list().length === 0 ? speaker : members.nodeOf(to);
+    return peer !== undefined && this.sendTo(peer, message);
+  }
+
+  sendTo(peer: PeerId, message: Partial<PeerMessage>): boolean {
+    const bytes = peerMessageWire.encode({ ...nothing, ...message });
+    const isLong = bytes.length > messageBytesMax.consensus;
+    const channel = isLong || message.raft?.some(isOfEntries) === true ? "sync" : "consensus";
+    return this.#wire.send({ peer, channel, bytes });
+  }
+}
+
+/** These share one channel whatever their size, so that a small one never overtakes a large one. */
+function isOfEntries({ type }: Message): boolean {
+  return type === messageType.append || type === messageType.propose;
+}

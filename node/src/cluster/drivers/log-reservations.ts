@@ -1,0 +1,33 @@
+/** Ids that the cluster's log reserves for the member that leads in one term. */
+import { ClusterError } from "#cluster/mvcc";
+import type { IdRange } from "#cluster/obelisk";
+import type { Group } from "./group.ts";
+import type { Reservations } from "./id-issuer.ts";
+
+export class LogReservations implements Reservations {
+  readonly #group: Group;
+  readonly #term: number;
+
+  constructor({ group, term }: { readonly group: Group; readonly term: number }) {
+    this.#group = group;
+    this.#term = term;
+  }
+
+  async reserve(wanted: { readonly nowMs: bigint; readonly count: bigint }): Promise<IdRange> {
+    const term = BigInt(this.#term);
+    const answer = await this.#group.propose({ reserveIds: { term, ...wanted } });
+    if (answer.kind === "refused") throw answer.error;
+    const outcome = answer.value;
+    // Requests are numbered by chance: a reservation of another member could answer this one.
+    if (outcome.kind === "reserveIds" && outcome.term === term) return outcome;
+    throw new ClusterError("TIMEOUT");
+  }
+
+  /** Only a leader gives ids out: nobody led after this member when the number was taken. */
+  async confirm(): Promise<void> {
+    await this.#group.read();
+    const { role, hardState } = this.#group.status;
+    const isLeading = role === "leader" && hardState.term === this.#term;
+    if (!isLeading) throw new ClusterError("LEADER_CHANGED");
+  }
+}

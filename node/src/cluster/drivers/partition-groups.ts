@@ -1,0 +1,151 @@
+/**
+ * The Raft groups of a cluster's partitions on this member. They begin and end as the order of the
+ * whole cluster says; what they commit waits until that order names it.
+ */
+import { emptyBytes } from "@pyralog/chain/base";
+import type { PartitionGroup } from "#cluster/partitions";
+import type { Clock } from "#ports";
+import { none, type Entry, type EntryId, type Message } from "#cluster/raft";
+import { Group, type GroupParts } from "./group.ts";
+import type { SavedState } from "./saved-state.ts";
+
+interface Parts extends Pick<
+  GroupParts,
+  "memberId" | "raftLog" | "timers" | "entropy" | "log" | "applied" | "failed"
+> {
+  readonly state: SavedState;
+  readonly clock: Clock;
+  readonly first: Group;
+  readonly send: (group: number, messages: readonly Message[]) => void;
+  /** Entries have come that others may have waited for. */
+  readonly grown: () => void;
+}
+
+interface Running {
+  readonly group: Group;
+  /** Ticks until this member campaigns, so that the others have the group by then. */
+  ticksToCampaign: number;
+  /** When the order was last asked for. */
+  toldMs: number;
+  /** A group that is over goes on for a while, for members that lack some of its last entries. */
+  endMs: number;
+}
+
+const campaignTicks = 3;
+const tellAgainMs = 500;
+const keptMs = 30_000;
+
+export class PartitionGroups {
+  readonly #parts: Parts;
+  readonly #running = new Map<number, Running>();
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  get(group: number): Group | undefined {
+    return this.#running.get(group)?.group;
+  }
+
+  /** Begins and ends groups as the state has them now. */
+  follow(): void {
+    const { state, clock } = this.#parts;
+    for (const group of state.partitions.groups()) {
+      if (!this.#running.has(group.number)) this.#begin(group);
+    }
+    for (const [number, running] of this.#running) {
+      const isOver = state.partitions.group(number) === undefined;
+      if (!isOver || running.endMs < Number.POSITIVE_INFINITY) continue;
+      running.endMs = clock.monotonicMs() + keptMs;
+      // What was not in the order by now never will be: it can go to the next group.
+      running.group.refuseAll("PARTITION_MOVED");
+    }
+  }
+
+  /** Another state has taken the place of ours: it may hold what here nobody was told of. */
+  restart(): void {
+    for (const { group } of this.#running.values()) group.refuseAll("TIMEOUT");
+    this.follow();
+  }
+
+  /** The entries after the group's place up to this one; nothing while some of them are missing. */
+  entriesFrom({ number, place }: PartitionGroup, to: EntryId): readonly Entry[] | undefined {
+    const storage = this.get(number)?.storage;
+    if (storage === undefined || storage.lastIndex() < to.index) return undefined;
+    if (storage.firstIndex() > place.index + 1 || storage.term(to.index) !== to.term) {
+      return undefined;
+    }
+    return storage.entries(place.index + 1, to.index + 1, Number.MAX_SAFE_INTEGER);
+  }
+
+  tick(): void {
+    const now = this.#parts.clock.monotonicMs();
+    for (const [number, running] of this.#running) {
+      const { group, endMs } = running;
+      if (endMs <= now) {
+        this.#running.delete(number);
+        void group.close();
+        continue;
+      }
+      group.tick();
+      if (--running.ticksToCampaign === 0 && group.status.lead === none) group.campaign();
+      if (now - running.toldMs >= tellAgainMs) this.#tellAgain(number, running);
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#running.values()].map(({ group }) => group.close()));
+  }
+
+  #begin({ number, place, confState }: PartitionGroup): void {
+    const { raftLog, send, grown } = this.#parts;
+    const saved = { data: emptyBytes, metadata: { ...place, confState } };
+    const group = new Group({
+      ...this.#parts,
+      number,
+      open: () => raftLog.openGroup(number, saved),
+      send: (messages) => send(number, messages),
+      // Its snapshots only say where the log begins: the state has a way of its own.
+      install: () => Promise.resolve(),
+      apply: (entries) => {
+        const last = entries.at(-1);
+        if (last !== undefined) this.#tell(number, last);
+        grown();
+        return undefined;
+      },
+      appliedIndex: () => 0,
+    });
+    this.#running.set(number, {
+      group,
+      ticksToCampaign: this.#isFirstToCampaign(number) ? campaignTicks : 0,
+      toldMs: 0,
+      endMs: Number.POSITIVE_INFINITY,
+    });
+  }
+
+  /** Whoever led the partition before goes on, or the only member there is. */
+  #isFirstToCampaign(number: number): boolean {
+    const { state, first } = this.#parts;
+    const before = state.partitions.list().find(({ next }) => next === number)?.group;
+    const leading = before === undefined ? undefined : (this.get(before) ?? first);
+    return leading?.status.role === "leader" || state.confState.voters.length === 1;
+  }
+
+  /** The leader asks for a place in the order for what is committed. */
+  #tell(number: number, { index, term }: EntryId): void {
+    const running = this.#running.get(number);
+    if (running?.group.status.role !== "leader") return;
+    running.toldMs = this.#parts.clock.monotonicMs();
+    const order = { group: number, index, term };
+    this.#parts.first.tell({ partitions: { order, split: undefined } });
+  }
+
+  /** It may have got lost, with a leader of the first group for example. */
+  #tellAgain(number: number, { group }: Running): void {
+    const { role, hardState } = group.status;
+    const known = this.#parts.state.partitions.group(number);
+    const index = hardState.commit;
+    if (role !== "leader" || known === undefined || known.place.index >= index) return;
+    this.#tell(number, { index, term: group.storage.term(index) });
+  }
+}

@@ -1,0 +1,89 @@
+/** Requests that went into the log, by the number under which they come out of it. */
+import { refused, type Result } from "@pyralog/chain/base";
+import { ClusterError, type ClusterErrorCode, type Outcome } from "#cluster/mvcc";
+import type { Clock, Entropy } from "#ports";
+import { clusterLimits } from "./limits.ts";
+
+export type Answer = Result<Outcome, ClusterError>;
+
+interface Waiting {
+  readonly resolve: (answer: Answer) => void;
+  readonly endMs: number;
+  /** Of the leader that has it; none yet where there is no leader. */
+  term: number;
+}
+
+/** Together they make a number that is exact. */
+const sessionBits = 21;
+const counterCount = 2 ** 32;
+
+export class Proposals {
+  readonly #clock: Clock;
+  /** Differs with each start: an entry of an earlier one must not answer a request of this one. */
+  readonly #session: number;
+  /** In the order of their ends, since all wait equally long. */
+  readonly #waiting = new Map<number, Waiting>();
+  #counter = 0;
+
+  constructor(parts: { readonly clock: Clock; readonly entropy: Entropy }) {
+    this.#clock = parts.clock;
+    const random = parts.entropy.bytes(4);
+    const view = new DataView(random.buffer, random.byteOffset);
+    this.#session = view.getUint32(0) >>> (32 - sessionBits);
+  }
+
+  /** A number for the request and the promise of its answer; none when too many wait. */
+  add(): { readonly id: number; readonly answer: Promise<Answer> } | undefined {
+    if (this.#waiting.size >= clusterLimits.requestsWaitingMax) return undefined;
+    const id = this.#session * counterCount + ++this.#counter;
+    const endMs = this.#clock.monotonicMs() + clusterLimits.requestMsMax;
+    const answer = new Promise<Answer>((resolve) => {
+      this.#waiting.set(id, { resolve, endMs, term: Number.POSITIVE_INFINITY });
+    });
+    return { id, answer };
+  }
+
+  isWaiting(id: number): boolean {
+    return this.#waiting.has(id);
+  }
+
+  /** The leader of that term has it, or will get it. */
+  sent(id: number, term: number): void {
+    const waiting = this.#waiting.get(id);
+    if (waiting !== undefined) waiting.term = term;
+  }
+
+  /**
+   * An entry of that term is applied. What an earlier leader got and has not come by now is lost,
+   * or on such a long way that nobody should wait for it.
+   */
+  passed(term: number): void {
+    for (const [id, waiting] of this.#waiting) {
+      if (waiting.term < term) this.settle(id, refused(new ClusterError("TIMEOUT_LEADER_FAILED")));
+    }
+  }
+
+  settle(id: number, answer: Answer): void {
+    const waiting = this.#waiting.get(id);
+    if (waiting === undefined) return;
+    this.#waiting.delete(id);
+    waiting.resolve(answer);
+  }
+
+  /** Answers what has waited too long. */
+  expire(): void {
+    const now = this.#clock.monotonicMs();
+    for (const [id, { endMs }] of this.#waiting) {
+      if (endMs > now) return;
+      this.settle(id, refused(new ClusterError("TIMEOUT")));
+    }
+  }
+
+  refuseAll(code: ClusterErrorCode): void {
+    for (const id of this.#waiting.keys()) this.settle(id, refused(new ClusterError(code)));
+  }
+
+  close(): void {
+    this.refuseAll("STOPPED");
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * Reads that must see everything committed before them. One question to the quorum serves all that
+ * came before it was asked; those that come meanwhile wait for the next.
+ */
+import { bigEndian, concatBytes, equalBytes } from "@pyralog/chain/base";
+import { ClusterError } from "#cluster/mvcc";
+import type { Clock, Entropy } from "#ports";
+import type { ReadState } from "#cluster/raft";
+import { clusterLimits } from "./limits.ts";
+
+interface Reader {
+  readonly resolve: () => void;
+  readonly reject: (error: ClusterError) => void;
+  readonly endMs: number;
+}
+
+interface Round {
+  readonly context: Uint8Array;
+  readonly readers: readonly Reader[];
+  askedMs: number;
+  /** What must be applied here first, once the quorum has answered. */
+  index: number | undefined;
+}
+
+/** A question can get lost; etcd asks again after as long. */
+const askAgainMs = 500;
+const sessionBytes = 8;
+const numberBytes = 8;
+
+export class ReadRounds {
+  readonly #clock: Clock;
+  readonly #ask: (context: Uint8Array) => void;
+  /** Members ask the same leader, which tells questions apart by their bytes. */
+  readonly #session: Uint8Array;
+  #next: Reader[] = [];
+  #round: Round | undefined;
+  #number = 0;
+
+  constructor(parts: {
+    readonly clock: Clock;
+    readonly entropy: Entropy;
+    readonly ask: (context: Uint8Array) => void;
+  }) {
+    this.#clock = parts.clock;
+    this.#session = parts.entropy.bytes(sessionBytes);
+    this.#ask = parts.ask;
+  }
+
+  /** Resolves when what was committed before the call is applied here. @throws ClusterError */
+  read(): Promise<void> {
+    if (this.#next.length >= clusterLimits.requestsWaitingMax) {
+      return Promise.reject(new ClusterError("REQUESTS_TOO_MANY"));
+    }
+    return new Promise((resolve, reject) => {
+      const endMs = this.#clock.monotonicMs() + clusterLimits.requestMsMax;
+      this.#next.push({ resolve, reject, endMs });
+      if (this.#next.length === 1) queueMicrotask(() => this.#begin());
+    });
+  }
+
+  answered({ context, index }: ReadState): void {
+    const round = this.#round;
+    if (round !== undefined && equalBytes(context, round.context)) round.index = index;
+  }
+
+  /** Lets those go on whose state is here by now. */
+  applied(index: number): void {
+    const round = this.#round;
+    if (round?.index === undefined || round.index > index) return;
+    this.#round = undefined;
+    for (const { resolve } of round.readers) resolve();
+    this.#begin();
+  }
+
+  /** Asks again what got no answer, and gives up on what has waited too long. */
+  tick(): void {
+    const now = this.#clock.monotonicMs();
+    const isLate = ({ endMs }: Reader): boolean => endMs <= now;
+    this.#next = this.#giveUp(this.#next, isLate);
+    const round = this.#round;
+    if (round === undefined) return;
+    if (round.readers.every(isLate)) {
+      this.#giveUp(round.readers, isLate);
+      this.#round = undefined;
+      this.#begin();
+    } else if (round.index === undefined && now - round.askedMs >= askAgainMs) {
+      round.askedMs = now;
+      this.#ask(round.context);
+    }
+  }
+
+  close(): void {
+    for (const { reject } of [...(this.#round?.readers ?? []), ...this.#next]) {
+      reject(new ClusterError("STOPPED"));
+    }
+    this.#round = undefined;
+    this.#next = [];
+  }
+
+  #begin(): void {
+    if (this.#round !== undefined || this.#next.length === 0) return;
+    const readers = this.#next;
+    this.#next = [];
+    const context = concatBytes([this.#session, bigEndian(BigInt(++this.#number), numberBytes)]);
+    this.#round = { context, readers, askedMs: this.#clock.monotonicMs(), index: undefined };
+    this.#ask(context);
+  }
+
+  #giveUp(readers: readonly Reader[], isLate: (reader: Reader) => boolean): Reader[] {
+    for (const reader of readers) if (isLate(reader)) reader.reject(new ClusterError("TIMEOUT"));
+    return readers.filter((reader) => !isLate(reader));
+  }
+}

@@ -1,0 +1,88 @@
+/**
+ * Frees what compactions made obsolete: from memory and the table in the background, and from the
+ * disk when an operator defragments. Each member does so on its own, without the log.
+ */
+import { ClusterError } from "#cluster/mvcc";
+import type { Timers } from "#ports";
+import type { GroupTable } from "#cluster/stores";
+import type { Checkpoints } from "./checkpoints.ts";
+import { clusterLimits } from "./limits.ts";
+import type { SavedState } from "./saved-state.ts";
+
+interface Parts {
+  readonly state: SavedState;
+  readonly table: GroupTable;
+  readonly checkpoints: Checkpoints;
+  readonly timers: Timers;
+  readonly freeBytes?: () => Promise<number>;
+  readonly failed: (error: unknown) => void;
+}
+
+/** For the write buffer, which the engine flushes before it compacts. */
+const spareBytes = 64 * 1024 * 1024;
+
+export class Reclaimer {
+  readonly #parts: Parts;
+  #cleaning: Promise<void> | undefined;
+  #defragmented: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  tick(): void {
+    if (this.#isDue) void this.cleaned();
+  }
+
+  /** Resolves when the obsolete versions are removed and the table is saved without them. */
+  cleaned(): Promise<void> {
+    this.#cleaning ??= this.#clean()
+      .catch(this.#parts.failed)
+      .finally(() => {
+        this.#cleaning = undefined;
+      });
+    return this.#cleaning;
+  }
+
+  /** Rewrites the table's files. Calls run one after another; reads and writes go on meanwhile. */
+  defragment(): Promise<void> {
+    const done = this.#defragmented.then(() => this.#defragment());
+    this.#defragmented = done.catch(() => undefined);
+    return done;
+  }
+
+  /** A defragmentation in progress ends when the table is closed. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#cleaning;
+  }
+
+  get #isDue(): boolean {
+    const { isClean, sizeBytes, sizeInUseBytes } = this.#parts.state.machine;
+    return !this.#isClosed && (!isClean || sizeBytes > sizeInUseBytes);
+  }
+
+  async #defragment(): Promise<void> {
+    const { state, table, checkpoints, freeBytes } = this.#parts;
+    await this.cleaned();
+    // The engine takes no more writes once it has met a full disk.
+    const free = (await freeBytes?.()) ?? Number.POSITIVE_INFINITY;
+    if (free < state.machine.sizeBytes + spareBytes) throw new ClusterError("DEFRAGMENT_NO_ROOM");
+    if (this.#isClosed) throw new ClusterError("STOPPED");
+    await checkpoints.flush();
+    await table.defragment().catch((error: unknown) => {
+      throw this.#isClosed ? new ClusterError("STOPPED") : error;
+    });
+  }
+
+  async #clean(): Promise<void> {
+    const { state, checkpoints, timers, failed } = this.#parts;
+    while (this.#isDue) {
+      // First, so that the answers to entries of this turn have pinned what they read.
+      await timers.pause();
+      if (state.machine.clean(clusterLimits.cleanedPerTurn)) checkpoints.consider(failed);
+      else await checkpoints.flush();
+    }
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * What one group has come to: the machine, its members, and the place in the log. It is saved now
+ * and then as one batch; the log brings back what came after.
+ */
+import {
+  message,
+  raftConfStateWire,
+  repeated,
+  embedded,
+  etcd,
+  optional,
+  safeUint64,
+  uint64,
+} from "@pyralog/chain/codec";
+import { bytesFromText, equalBytes } from "@pyralog/chain/base";
+import { clusterIdOf, KeyValueMachine, Members } from "#cluster/machine";
+import { Partitions, partitionTableWire } from "#cluster/partitions";
+import type { TableWrite, Timers } from "#ports";
+import type { ConfState, EntryId, Snapshot } from "#cluster/raft";
+import type { GroupTable, Staged } from "#cluster/stores";
+import { clusterLimits } from "./limits.ts";
+
+export const aboutWire = message("pyralog.cluster.v1.About", {
+  index: safeUint64(1),
+  term: safeUint64(2),
+  confState: embedded(3, raftConfStateWire),
+  members: repeated(4, etcd.memberWire),
+  clusterId: uint64(5),
+  /** None while all keys go through this group. */
+  partitions: optional(6, partitionTableWire),
+});
+
+/** The machine's own entries have other names. */
+export const aboutKey: Uint8Array = bytesFromText("group");
+export const firstPlace: EntryId = { index: 1, term: 1 };
+
+export interface SavedPlace {
+  readonly place: EntryId;
+  readonly confState: ConfState;
+  readonly partitions: Partitions;
+}
+
+export class SavedState {
+  readonly #table: GroupTable;
+  readonly #timers: Timers;
+  machine: KeyValueMachine;
+  members = new Members([]);
+  partitions = new Partitions();
+  confState: ConfState = aboutWire.empty().confState;
+  /** Zero in a member that has not heard from its cluster yet. */
+  clusterId = 0n;
+  /** The last applied entry. */
+  place: EntryId = { index: 0, term: 0 };
+  /** Bytes of the entries that were applied since the last save. */
+  replayBytes = 0;
+  /** Set while a long entry pauses: the state is not whole. Resolves after its next steps. */
+  applying: Promise<void> | undefined;
+  #saving: Promise<SavedPlace> | undefined;
+  #replaced: Promise<void> = Promise.resolve();
+
+  /** `founders` are the first members of a cluster that is new; others learn theirs from it. */
+  static async open(parts: {
+    readonly table: GroupTable;
+    readonly timers: Timers;
+    readonly founders: readonly etcd.Member[];
+  }): Promise<SavedState> {
+    const state = new SavedState(parts.table, parts.timers);
+    await state.#load(state.machine);
+    if (state.place.index > 0 || parts.founders.length === 0) return state;
+    // All founders begin at the same entry, as if one of them had been first.
+    state.place = firstPlace;
+    state.members = new Members(parts.founders);
+    state.clusterId = clusterIdOf(state.members);
+    const voters = state.members.list().map(({ id }) => Number(id));
+    state.confState = { ...state.confState, voters };
+    await state.save();
+    return state;
+  }
+
+  private constructor(table: GroupTable, timers: Timers) {
+    this.#timers = timers;
+    this.#table = table;
+    this.machine = new KeyValueMachine({ committed: table.reader() });
+  }
+
+  /** As the log knows it; the state itself stays in the table. */
+  get snapshot(): Snapshot {
+    return { data: new Uint8Array(), metadata: { ...this.place, confState: this.confState } };
+  }
+
+  async #load(machine: KeyValueMachine): Promise<void> {
+    for await (const [key, value] of this.#table.entries()) {
+      if (equalBytes(key, aboutKey)) this.#loadAbout(value);
+      else machine.load([key, value]);
+    }
+    machine.loaded();
+  }
+
+  /** As `save`, but never content with a save that began before the call. */
+  async saveAll(): Promise<SavedPlace> {
+    await this.#saving;
+    return this.save();
+  }
+
+  /** Saves what is applied, or joins the save in progress. Resolves with how far that goes. */
+  save(): Promise<SavedPlace> {
+    this.#saving ??= this.#replaced
+      .then(() => this.#save())
+      .finally(() => {
+        this.#saving = undefined;
+      });
+    return this.#saving;
+  }
+
+  async #save(): Promise<SavedPlace> {
+    while (this.applying !== undefined) await this.applying;
+    const { place, confState, clusterId } = this;
+    const { table } = this.partitions;
+    const members = this.members.list();
+    const about = { ...place, confState, members, clusterId, partitions: table };
+    this.replayBytes = 0;
+    const { writes, saved } = this.machine.takeChanges();
+    const batch: TableWrite[] = [{ key: aboutKey, value: aboutWire.encode(about) }];
+    for (const write of writes) {
+      if (batch.push(write) % clusterLimits.savedPerTurn === 0) await this.#timers.pause();
+    }
+    await this.#table.write(batch);
+    saved();
+    return { place, confState, partitions: new Partitions(table) };
+  }
+
+  /** @yields the saved entries, as they are when the first one is asked for */
+  entries(): AsyncGenerator<readonly [Uint8Array, Uint8Array]> {
+    return this.#table.entries();
+  }
+
+  /**
+   * Puts another member's state in the place of this one. Until all of it is read, readers get the
+   * old one; nothing is saved meanwhile.
+   */
+  async replace(staged: Staged): Promise<void> {
+    this.#replaced = this.#replace(staged);
+    await this.#replaced;
+  }
+
+  async #replace(staged: Staged): Promise<void> {
+    await this.#saving;
+    await staged.commit();
+    const machine = new KeyValueMachine({ committed: this.#table.reader() });
+    await this.#load(machine);
+    machine.succeed(this.machine);
+    this.machine = machine;
+    await this.#table.removeOthers();
+  }
+
+  #loadAbout(value: Uint8Array): void {
+    const { index, term, confState, members, clusterId, partitions } = aboutWire.decode(value);
+    this.clusterId = clusterId;
+    this.place = { index, term };
+    this.confState = confState;
+    this.members = new Members(members);
+    this.partitions = new Partitions(partitions);
+  }
+}

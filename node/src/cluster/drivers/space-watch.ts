@@ -1,0 +1,87 @@
+/**
+ * Raises etcd's space alarm when the data has reached its quota, or when the disk is so full that
+ * the chain would soon have no room. Reads and deletions go on; an operator takes the alarm back.
+ */
+import { etcd } from "@pyralog/chain/codec";
+import { alarmType } from "#cluster/mvcc";
+import type { Clock, Log } from "#ports";
+import { asClusterError } from "./as-cluster-error.ts";
+import type { Group } from "./group.ts";
+import type { Reclaimer } from "./reclaimer.ts";
+import type { SavedState } from "./saved-state.ts";
+
+const everyMs = 5_000;
+const freeBytesMin = 512 * 1024 * 1024;
+
+export interface SpaceLimits {
+  /** Bytes that the data may take before the cluster stops growing. */
+  readonly quotaBytes: number;
+  /** Of the disk under the data; without it, the quota alone counts. */
+  readonly freeBytes?: () => Promise<number>;
+}
+
+interface Parts extends SpaceLimits {
+  readonly id: number;
+  readonly group: Group;
+  readonly state: SavedState;
+  readonly reclaimer: Reclaimer;
+  readonly clock: Clock;
+  readonly log: Log;
+}
+
+export class SpaceWatch {
+  readonly #parts: Parts;
+  #lookedMs = Number.NEGATIVE_INFINITY;
+  #looking: Promise<void> | undefined;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Whether a write that adds data must wait for `look`, so that the alarm precedes it. */
+  get isOverQuota(): boolean {
+    const { state, quotaBytes } = this.#parts;
+    return state.machine.sizeInUseBytes >= quotaBytes && !this.#isRaised;
+  }
+
+  tick(): void {
+    const now = this.#parts.clock.monotonicMs();
+    if (now - this.#lookedMs < everyMs) return;
+    this.#lookedMs = now;
+    void this.look();
+  }
+
+  /** Raises the alarm if there is no room. */
+  look(): Promise<void> {
+    this.#looking ??= this.#look().finally(() => {
+      this.#looking = undefined;
+    });
+    return this.#looking;
+  }
+
+  /** By any member: one alarm stops all, and a second could arrive after the operator's disarm. */
+  get #isRaised(): boolean {
+    return this.#parts.state.machine.alarms.raised(alarmType.noSpace).length > 0;
+  }
+
+  async #look(): Promise<void> {
+    const { id, group, state, reclaimer, log, quotaBytes, freeBytes } = this.#parts;
+    if (this.#isRaised) return;
+    const free = (await freeBytes?.()) ?? Number.POSITIVE_INFINITY;
+    const isFull = (): boolean => this.isOverQuota || (free < freeBytesMin && !this.#isRaised);
+    if (!isFull()) return;
+    // This member may lag behind a compaction, or not have removed its versions yet.
+    if ((await group.read().catch(asClusterError)) !== undefined) return;
+    await reclaimer.cleaned();
+    if (!isFull()) return;
+    log.write("error", "no room for more data: only reads and deletions are taken", {
+      sizeBytes: state.machine.sizeInUseBytes,
+      quotaBytes,
+      ...(Number.isFinite(free) ? { freeBytes: free } : {}),
+      remedy: "delete, compact and defrag, or make room; then `etcdctl alarm disarm`",
+    });
+    const { activate } = etcd.alarmAction;
+    const memberId = BigInt(id);
+    await group.propose({ alarm: { action: activate, memberId, alarm: alarmType.noSpace } });
+  }
+}

@@ -1,0 +1,171 @@
+/**
+ * Whole states between members. Raft sends one with its snapshots; a member that lacks entries
+ * which nobody has any more asks for one by itself. It is staged until all of it is here.
+ */
+import { assert, emptyBytes } from "@pyralog/chain/base";
+import { ClusterError } from "#cluster/mvcc";
+import { memberIdOf } from "#cluster/machine";
+import type { Clock, Log, PeerId, TableWrite, Timers } from "#ports";
+import type { Message, Snapshot } from "#cluster/raft";
+import type { GroupTable, Staged } from "#cluster/stores";
+import type { Applier } from "./applier.ts";
+import type { Checkpoints } from "./checkpoints.ts";
+import { clusterLimits } from "./limits.ts";
+import type { PartitionGroups } from "./partition-groups.ts";
+import type { Piece } from "./peer-messages.ts";
+import type { Asked } from "./peer-requests.ts";
+import type { SavedState } from "./saved-state.ts";
+import { sendState } from "./state-transfer.ts";
+
+interface Parts {
+  readonly table: GroupTable;
+  readonly state: SavedState;
+  readonly checkpoints: Checkpoints;
+  readonly groups: PartitionGroups;
+  readonly applier: Applier;
+  readonly ask: (to: number, asked: Asked) => Promise<bigint>;
+  readonly memberId: number;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly failed: (error: unknown) => void;
+}
+
+/** Another member's state, as far as it has come. */
+interface Incoming {
+  readonly from: PeerId;
+  readonly staged: Staged;
+  /** Up to which entry it goes, once it is whole; members of older versions do not say so. */
+  index: number;
+  /** Raft has heard of it, and puts it in the place of ours when its turn comes. */
+  isTold: boolean;
+  /** Until then no other may come instead. */
+  keptMs: number;
+}
+
+const { tickMs } = clusterLimits;
+/** Missing entries come by themselves while their group lives: a state is much more. */
+const patienceMs = 2_000;
+const pieceMsMax = 5_000;
+const installMsMax = 10_000;
+const startTicksMax = 30;
+
+export class StateExchange {
+  readonly #parts: Parts;
+  #incoming: Incoming | undefined;
+  /** Nothing is staged while a state is put in its place, since that clears all others away. */
+  #last: Promise<unknown> = Promise.resolve();
+  readonly #sendingTo = new Set<number>();
+  #waitingSinceMs: number | undefined;
+  #asks = 0;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** For a member that Raft's log does not help any more. @throws ClusterError */
+  async send(to: number): Promise<Snapshot> {
+    const { state, timers, ask } = this.#parts;
+    if (this.#sendingTo.has(to)) throw new ClusterError("REQUESTS_TOO_MANY");
+    this.#sendingTo.add(to);
+    try {
+      // A new member belongs to the new groups alone: without them it soon needs another state.
+      for (let ticks = 0; state.partitions.isStarting && ticks < startTicksMax; ticks++) {
+        await new Promise<void>((resolve) => timers.after(tickMs, resolve));
+      }
+      return await sendState({ state, send: (piece) => ask(to, { piece }) });
+    } finally {
+      this.#sendingTo.delete(to);
+    }
+  }
+
+  /** For a member that has asked. @throws ClusterError where this one knows no more. */
+  give(to: PeerId, after: number): void {
+    if (this.#parts.state.place.index <= after) throw new ClusterError("UNHEALTHY");
+    this.send(memberIdOf(to)).catch((err: unknown) => {
+      this.#parts.log.write("warn", "a member did not take the state", { to, err });
+    });
+  }
+
+  take(piece: Piece, from: PeerId): Promise<void> {
+    return this.#inTurn(() => this.#take(piece, from));
+  }
+
+  /** Whether the state is here of which this message tells. */
+  isHere({ snapshot }: Message, from: PeerId): boolean {
+    const incoming = this.#incoming;
+    if (incoming?.from !== from) return false;
+    if (incoming.index > 0 && incoming.index !== snapshot?.metadata.index) return false;
+    incoming.isTold = true;
+    incoming.keptMs = this.#parts.clock.monotonicMs() + installMsMax;
+    return true;
+  }
+
+  /** Puts the state in the place of ours of which Raft was told. */
+  install({ metadata }: Snapshot): Promise<void> {
+    return this.#inTurn(async () => {
+      const incoming = this.#incoming;
+      assert(incoming !== undefined, "a state came before the message that tells of it");
+      await this.#install(incoming);
+      const { place } = this.#parts.state;
+      assert(place.index === metadata.index, "the state is the one that was told of");
+    });
+  }
+
+  /** Asks one member after the other while entries are missing that do not come. */
+  tick(): void {
+    const { clock, state, memberId, ask, applier, failed } = this.#parts;
+    const now = clock.monotonicMs();
+    if (!applier.isWaiting) this.#waitingSinceMs = undefined;
+    else this.#waitingSinceMs ??= now;
+    if (now - (this.#waitingSinceMs ?? now) < patienceMs) return;
+    this.#waitingSinceMs = now;
+    const incoming = this.#incoming;
+    if (incoming !== undefined && incoming.index > state.place.index) {
+      this.#inTurn(() => applier.replace(() => this.#install(incoming))).catch(failed);
+      return;
+    }
+    if (now < (incoming?.keptMs ?? 0)) return;
+    const others = state.members.list().filter(({ id }) => id !== BigInt(memberId));
+    const asked = others[this.#asks++ % others.length];
+    if (asked === undefined) return;
+    // Whoever knows no more, or does not answer, is followed by the next one.
+    ask(Number(asked.id), { state: { after: state.place.index } }).catch(() => undefined);
+  }
+
+  async #take(piece: Piece, from: PeerId): Promise<void> {
+    const { clock, table, state, applier } = this.#parts;
+    if (piece.isFirst) {
+      const before = this.#incoming;
+      const isKept = before !== undefined && before.keptMs > clock.monotonicMs();
+      if (isKept && (before.isTold || before.from !== from)) throw new ClusterError("UNHEALTHY");
+      const staged = await table.stage();
+      this.#incoming = { from, staged, index: 0, isTold: false, keptMs: 0 };
+    }
+    const incoming = this.#incoming;
+    if (incoming?.from !== from) throw new ClusterError("UNHEALTHY");
+    incoming.keptMs = clock.monotonicMs() + pieceMsMax;
+    await incoming.staged.write(entriesOf(piece));
+    incoming.index = piece.index;
+    if (piece.index <= state.place.index) return;
+    await applier.replace(() => this.#install(incoming));
+  }
+
+  async #install({ staged }: Incoming): Promise<void> {
+    const { checkpoints, state, groups } = this.#parts;
+    await checkpoints.idle();
+    await state.replace(staged);
+    this.#incoming = undefined;
+    groups.restart();
+  }
+
+  #inTurn(work: () => Promise<void>): Promise<void> {
+    const done = this.#last.then(work);
+    this.#last = done.catch(() => undefined);
+    return done;
+  }
+}
+
+function entriesOf({ keys, values }: Piece): readonly TableWrite[] {
+  return keys.map((key, index) => ({ key, value: values[index] ?? emptyBytes }));
+}

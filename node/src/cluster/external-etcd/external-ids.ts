@@ -1,0 +1,31 @@
+/** Ids for the clients of one node, out of what it has reserved in an outside etcd. */
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+import { IdIssuer, type Reservations } from "#cluster/drivers";
+import type { Clock } from "#ports";
+import { externalEtcdLimits } from "./limits.ts";
+
+export class ExternalIds {
+  readonly #parts: { readonly reservations: Reservations; readonly clock: Clock };
+  #giver: IdIssuer;
+
+  constructor(parts: { readonly reservations: Reservations; readonly clock: Clock }) {
+    this.#parts = parts;
+    this.#giver = new IdIssuer(parts);
+  }
+
+  /** @throws EtcdError, ClusterError */
+  async allocateIds(asked: etcd.AllocateIdsRequest): Promise<bigint> {
+    for (let attempt = 1; ; attempt++) {
+      const giver = this.#giver;
+      try {
+        return await giver.allocate(asked);
+      } catch (error) {
+        const isBehind = error instanceof ClusterError && error.code === "LEADER_CHANGED";
+        if (!isBehind || attempt === externalEtcdLimits.timestampsMax) throw error;
+        // Another node was given higher numbers: what is left of the lower ones is of no use.
+        if (giver === this.#giver) this.#giver = new IdIssuer(this.#parts);
+      }
+    }
+  }
+}

@@ -1,0 +1,98 @@
+/**
+ * Finds the etcd that keeps the cluster's data, and enters the node there. Under the prefix lie
+ * `ids`, the first number that nobody has, and `members/NODE_ID`, who the node is.
+ */
+import { bytesFromText } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { GrpcMethod } from "@pyralog/grpc";
+import type { Clock, Log, Timers } from "#ports";
+import { externalEtcdLimits } from "./limits.ts";
+import { EtcdError } from "./etcd-error.ts";
+import { ExternalEtcd, type ExternalEtcdOptions } from "./external-etcd.ts";
+import { ExternalIds } from "./external-ids.ts";
+import { EtcdReservations } from "./reservations.ts";
+
+const statusMethod: GrpcMethod<etcd.StatusRequest, etcd.StatusResponse> = {
+  path: "/etcdserverpb.Maintenance/Status",
+  request: etcd.statusRequestWire,
+  response: etcd.statusResponseWire,
+};
+const putMethod: GrpcMethod<etcd.PutRequest, etcd.PutResponse> = {
+  path: "/etcdserverpb.KV/Put",
+  request: etcd.putRequestWire,
+  response: etcd.putResponseWire,
+};
+
+export interface ExternalOptions {
+  readonly access: ExternalEtcdOptions;
+  readonly node: {
+    /** As its key says. */
+    readonly id: string;
+    readonly name: string;
+    /** Where the chain's other nodes meet it: `host:port`. */
+    readonly address: string;
+  };
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+}
+
+export interface ExternalCluster {
+  readonly ids: ExternalIds;
+  close(): void;
+}
+
+/** @throws EtcdError, ClusterError */
+export async function openExternal(options: ExternalOptions): Promise<ExternalCluster> {
+  const { access, node, clock, timers, log } = options;
+  const waiting = ({ message }: EtcdError): void => {
+    const facts = { reason: message, secondsMax: externalEtcdLimits.callMsMax / 1000 };
+    log.write("warn", "waiting for the etcd that keeps the data", facts);
+  };
+  const outside = new ExternalEtcd(access, { clock, timers, waiting });
+  try {
+    const version = await versionOf(outside);
+    if (version !== undefined) assertKnown(version, access);
+    const reservations = new EtcdReservations({ etcd: outside, key: `${access.prefix}ids` });
+    const ids = new ExternalIds({ reservations, clock });
+    const session = await ids.allocateIds({ kind: etcd.idKind.session, count: 1 });
+    const { id, name, address } = node;
+    const value = { name, p2p: `${id}@${address}`, session: String(session) };
+    await outside.call(putMethod, {
+      ...etcd.putRequestWire.empty(),
+      key: bytesFromText(`${access.prefix}members/${id}`),
+      value: bytesFromText(JSON.stringify(value)),
+    });
+    log.write("info", "an etcd elsewhere keeps the data", { version, ...value });
+    return { ids, close: () => outside.close() };
+  } catch (error) {
+    outside.close();
+    throw error;
+  }
+}
+
+/** Undefined where only root may ask for it, as in etcd 3.6.5. */
+async function versionOf(outside: ExternalEtcd): Promise<string | undefined> {
+  try {
+    return (await outside.call(statusMethod, {})).version;
+  } catch (error) {
+    if (error instanceof EtcdError && error.code === "ETCD_PERMISSION") return undefined;
+    throw error;
+  }
+}
+
+/** Its makers mend nothing older. */
+const versionMin = [3, 4] as const;
+
+function assertKnown(version: string, { endpoints }: ExternalEtcdOptions): void {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  const isKnown = major === versionMin[0] && minor >= versionMin[1];
+  if (isKnown) return;
+  throw new EtcdError({
+    code: "ETCD_UNSUITABLE",
+    message:
+      `${endpoints.join(", ")}: is etcd ${version}, and this node knows ` +
+      `${versionMin.join(".")} and later ones of version 3; name such a one in cluster.endpoints`,
+    facts: { version },
+  });
+}

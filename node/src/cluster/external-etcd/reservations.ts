@@ -1,0 +1,113 @@
+/**
+ * Which ids are reserved, as one key of an outside etcd says it: the first number that nobody has.
+ * A node puts a higher one there, if it is still the one that it has seen; all between are its own.
+ */
+import { bytesFromText } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { GrpcMethod } from "@pyralog/grpc";
+import { ClusterError } from "#cluster/mvcc";
+import type { Reservations } from "#cluster/drivers";
+import { nextEpoch, reserve, type IdRange } from "#cluster/obelisk";
+import { externalEtcdLimits } from "./limits.ts";
+import { EtcdError } from "./etcd-error.ts";
+import type { ExternalEtcd } from "./external-etcd.ts";
+
+const txn: GrpcMethod<etcd.TxnRequest, etcd.TxnResponse> = {
+  path: "/etcdserverpb.KV/Txn",
+  request: etcd.txnRequestWire,
+  response: etcd.txnResponseWire,
+};
+const range: GrpcMethod<etcd.RangeRequest, etcd.RangeResponse> = {
+  path: "/etcdserverpb.KV/Range",
+  request: etcd.rangeRequestWire,
+  response: etcd.rangeResponseWire,
+};
+
+export class EtcdReservations implements Reservations {
+  readonly #etcd: Pick<ExternalEtcd, "call">;
+  readonly #key: string;
+  /** The key's number as it was seen last, and as this node has written it; zero where none is. */
+  #seen = 0n;
+  #own = 0n;
+  /** From here on up to its own number, this node alone has ids. */
+  #first = 0n;
+
+  constructor(parts: { readonly etcd: Pick<ExternalEtcd, "call">; readonly key: string }) {
+    this.#etcd = parts.etcd;
+    this.#key = parts.key;
+  }
+
+  /** @throws EtcdError, ClusterError */
+  async reserve(wanted: { readonly nowMs: bigint; readonly count: bigint }): Promise<IdRange> {
+    for (let attempt = 0; attempt < externalEtcdLimits.swapsMax; attempt++) {
+      const reserved = reserve(this.#floor(), wanted);
+      if (reserved === undefined) throw new ClusterError("IDS_EXHAUSTED");
+      const from = this.#seen;
+      const request = swap(this.#key, { from, to: reserved.end });
+      const { succeeded, responses } = await this.#etcd.call(txn, request);
+      if (succeeded) {
+        this.#note(reserved, from);
+        return reserved;
+      }
+      this.#seen = this.#numberIn(responses[0]?.responseRange);
+    }
+    throw new ClusterError("REQUESTS_TOO_MANY");
+  }
+
+  /** Nobody else has reserved ids behind this one. @throws EtcdError, ClusterError */
+  async confirm(id: bigint): Promise<void> {
+    const request = { ...etcd.rangeRequestWire.empty(), key: bytesFromText(this.#key) };
+    const number = this.#numberIn(await this.#etcd.call(range, request));
+    if (number !== this.#own || id < this.#first) throw new ClusterError("LEADER_CHANGED");
+  }
+
+  /** Whoever finds less than it has written sees an old backup, or no key any more. */
+  #floor(): bigint {
+    return this.#seen < this.#own ? nextEpoch(this.#own) : this.#seen;
+  }
+
+  #note({ first, end }: IdRange, from: bigint): void {
+    this.#seen = end;
+    // Of two at the same time, the later one may be answered first.
+    if (end < this.#own) return;
+    if (from !== this.#own) this.#first = first;
+    this.#own = end;
+  }
+
+  #numberIn(response: etcd.RangeResponse | undefined): bigint {
+    const record = response?.kvs[0];
+    if (record === undefined) return 0n;
+    const text = new TextDecoder().decode(record.value);
+    if (/^[1-9]\d{0,18}$/.test(text)) return BigInt(text);
+    const held = JSON.stringify(text.slice(0, 40));
+    throw new EtcdError({
+      code: "ETCD_KEY_STRANGE",
+      message:
+        `etcd's key ${this.#key} holds ${held} and not the number up to which ids are reserved; ` +
+        "find out who writes there, or choose another cluster.etcd_prefix",
+      facts: { key: this.#key },
+    });
+  }
+}
+
+/** Writes the number if the key still holds the other one, and tells what it holds otherwise. */
+function swap(
+  name: string,
+  { from, to }: { readonly from: bigint; readonly to: bigint },
+): etcd.TxnRequest {
+  const key = bytesFromText(name);
+  const { version, value } = etcd.compareTarget;
+  const compare = { ...etcd.compareWire.empty(), key };
+  const nothing = etcd.requestOpWire.empty();
+  const requestPut = { ...etcd.putRequestWire.empty(), key, value: bytesFromText(String(to)) };
+  const requestRange = { ...etcd.rangeRequestWire.empty(), key };
+  return {
+    compare: [
+      from === 0n
+        ? { ...compare, target: version }
+        : { ...compare, target: value, value: bytesFromText(String(from)) },
+    ],
+    success: [{ ...nothing, requestPut }],
+    failure: [{ ...nothing, requestRange }],
+  };
+}

@@ -1,0 +1,25 @@
+/** The writes of a part, once the chain has committed its transaction. */
+import { latin1FromBytes } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { deleteKey, deleteRange, put, type Keyspace } from "#cluster/mvcc";
+
+/** Its keys were held since it was judged: what was checked then holds still, but for leases. */
+export function carryOut(keyspace: Keyspace, { success }: etcd.TxnRequest): void {
+  for (const { requestPut, requestDeleteRange } of success) {
+    if (requestDeleteRange !== undefined) deleteRange(keyspace, requestDeleteRange);
+    if (requestPut === undefined) continue;
+    if (hasLease(keyspace, requestPut)) put(keyspace, requestPut);
+    else deleteName(keyspace, latin1FromBytes(requestPut.key));
+  }
+}
+
+/** The lease of a key that is held may end meanwhile: then the key goes when it is free. */
+export function deleteName(keyspace: Keyspace, name: string): void {
+  const history = keyspace.versions.history(name);
+  if (history !== undefined && history.count > 0) deleteKey(keyspace, history);
+}
+
+function hasLease({ leases }: Keyspace, { key, lease, ignoreLease }: etcd.PutRequest): boolean {
+  const id = ignoreLease ? leases.leaseOf(latin1FromBytes(key)) : lease;
+  return id === 0n || leases.get(id) !== undefined;
+}

@@ -1,0 +1,128 @@
+/**
+ * Whether a cluster can take part in a transaction as it is asked to. It changes nothing, and all
+ * members come to the same, since it is asked where the log is applied.
+ */
+import { ok, refused, type Result } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { checkTxnAccess, nobody } from "#cluster/auth";
+import {
+  checkPutInside,
+  checkRevision,
+  checkTxnRequest,
+  holds,
+  isSingle,
+  rangeResponse,
+  type ClusterError,
+  type KeyRange,
+  type Keyspace,
+} from "#cluster/mvcc";
+import type { Grants } from "./grants.ts";
+import type { KeyLocks } from "./key-locks.ts";
+import { heldRanges, readRanges } from "./written-ranges.ts";
+
+/**
+ * Why a cluster says no. The chain shows it to everybody, so it names no keys.
+ * - `unreadable`: the part was not sealed for this cluster, by this sender, or for another chain.
+ * This one comes from the leader; the others are found here, for all partitions at once:
+ * - `malformed`: no valid transaction.
+ * - `unsupported`: it has an else branch, a transaction inside, or asks for earlier values.
+ * - `space`: the cluster takes no more data.
+ * - `permission`: the operator has not granted all that it touches to the account.
+ * - `deadline`: it lies further ahead than the operator lets keys be held.
+ * - `held`: another transaction holds one of the keys.
+ * - `keys`: the account would hold more keys than the operator allows.
+ * - `compare`: a condition does not hold.
+ * - `missing`: a lease or a key that a write needs is not there.
+ * - `reads`: what it reads is gone, or too much for an answer.
+ */
+export type PartRefusal =
+  | "malformed"
+  | "unsupported"
+  | "space"
+  | "permission"
+  | "deadline"
+  | "held"
+  | "keys"
+  | "compare"
+  | "missing"
+  | "reads";
+
+export interface CheckedPart {
+  readonly txn: etcd.TxnRequest;
+  readonly account: Uint8Array;
+  readonly keyspace: Keyspace;
+  readonly grants: Grants;
+  readonly holds: KeyLocks;
+  /** How many more keys the account may hold. */
+  readonly keysLeft: number;
+  /** Of what the part reads: an answer travels through the chain. */
+  readonly readsBytesMax: number;
+}
+
+/** What it reads, as it is before the transaction; or why not. */
+export function checkPart(judged: CheckedPart): Result<etcd.TxnResponse, PartRefusal> {
+  const { txn, keyspace } = judged;
+  if (checkTxnRequest(txn) !== undefined) return refused("malformed");
+  if (!isPlain(txn)) return refused("unsupported");
+  if (checkGrants(judged) !== undefined) return refused("permission");
+  const ranges = heldRanges(txn);
+  const isHeld = [...ranges, ...readRanges(txn)].some((range) => judged.holds.touches(range));
+  if (isHeld) return refused("held");
+  if (keysIn(keyspace, ranges) > judged.keysLeft) return refused("keys");
+  if (!txn.compare.every((compare) => holds(keyspace, compare))) return refused("compare");
+  const isMissing = txn.success.some(
+    ({ requestPut }) =>
+      requestPut !== undefined && checkPutInside(keyspace, requestPut) !== undefined,
+  );
+  return isMissing ? refused("missing") : readPart(judged);
+}
+
+/** How many keys count as held; a range without keys counts as one. */
+export function keysIn({ versions }: Keyspace, ranges: readonly KeyRange[]): number {
+  return ranges.reduce(
+    (sum, range) => sum + (isSingle(range) ? 1 : Math.max(1, versions.count(range))),
+    0,
+  );
+}
+
+/** It happens everywhere or nowhere: there is nothing else that it could do. */
+function isPlain({ success, failure }: etcd.TxnRequest): boolean {
+  return (
+    failure.length === 0 &&
+    success.every(
+      ({ requestTxn, requestPut, requestDeleteRange }) =>
+        requestTxn === undefined &&
+        requestPut?.prevKv !== true &&
+        requestDeleteRange?.prevKv !== true,
+    )
+  );
+}
+
+function checkGrants({ txn, account, grants, keyspace }: CheckedPart): ClusterError | undefined {
+  const keysOfLease = (id: bigint): readonly Uint8Array[] => keyspace.leases.keysOf(id);
+  return checkTxnAccess({ access: grants.accessOf(account), who: nobody, keysOfLease }, txn);
+}
+
+/** One response for each operation; those of writes are empty. */
+function readPart(judged: CheckedPart): Result<etcd.TxnResponse, PartRefusal> {
+  const { txn, keyspace, readsBytesMax } = judged;
+  const empty = etcd.responseOpWire.empty();
+  const responses: etcd.ResponseOp[] = [];
+  for (const { requestRange, requestPut } of txn.success) {
+    if (requestRange === undefined) {
+      const responsePut = { header: undefined, prevKv: undefined };
+      const responseDeleteRange = { header: undefined, deleted: 0n, prevKvs: [] };
+      responses.push(
+        requestPut === undefined ? { ...empty, responseDeleteRange } : { ...empty, responsePut },
+      );
+      continue;
+    }
+    if (checkRevision(keyspace.versions, requestRange.revision) !== undefined) {
+      return refused("reads");
+    }
+    responses.push({ ...empty, responseRange: rangeResponse(keyspace.versions, requestRange) });
+  }
+  const response = { header: undefined, succeeded: true, responses };
+  const { length } = etcd.txnResponseWire.encode(response);
+  return length > readsBytesMax ? refused("reads") : ok(response);
+}

@@ -1,0 +1,66 @@
+/** What the cluster's operator lets accounts of the chain do with its keys: nothing by default. */
+import { hexFromBytes, latin1FromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { KeyAccess } from "#cluster/auth";
+import {
+  ClusterError,
+  endless,
+  keyRange,
+  RangeUnion,
+  type KeyRange,
+  type MachineStore,
+} from "#cluster/mvcc";
+
+const notesPrefix = "grant/";
+
+export class Grants {
+  readonly #store: MachineStore;
+
+  constructor(store: MachineStore) {
+    this.#store = store;
+  }
+
+  /** By account, then by prefix. */
+  list(): readonly etcd.AccountGrant[] {
+    return this.#store
+      .scan(notesPrefix)
+      .map(([, encoded]) => etcd.accountGrantWire.decode(encoded));
+  }
+
+  /** A later grant of the same prefix takes the place of the earlier one. */
+  change({ grant, isRevoked }: etcd.ChangeGrant): void {
+    const name = nameOf(grant.account) + latin1FromBytes(grant.prefix);
+    if (isRevoked) this.#store.delete(name);
+    else this.#store.set(name, etcd.accountGrantWire.encode(grant));
+  }
+
+  accessOf(account: Uint8Array): KeyAccess {
+    const [readable, writable] = [new RangeUnion(), new RangeUnion()];
+    for (const [, encoded] of this.#store.scan(nameOf(account))) {
+      const { prefix, isReadOnly } = etcd.accountGrantWire.decode(encoded);
+      readable.add(rangeOfPrefix(prefix));
+      if (!isReadOnly) writable.add(rangeOfPrefix(prefix));
+    }
+    return {
+      read: (_who, { key, rangeEnd }) => checkWithin(readable, keyRange(key, rangeEnd)),
+      write: (_who, { key, rangeEnd }) => checkWithin(writable, keyRange(key, rangeEnd)),
+      administer: () => new ClusterError("PERMISSION_DENIED"),
+    };
+  }
+}
+
+function checkWithin(granted: RangeUnion, range: KeyRange): ClusterError | undefined {
+  return granted.covers(range) ? undefined : new ClusterError("PERMISSION_DENIED");
+}
+
+function nameOf(account: Uint8Array): string {
+  return `${notesPrefix}${hexFromBytes(account)}/`;
+}
+
+function rangeOfPrefix(prefix: Uint8Array): KeyRange {
+  const last = prefix.findLastIndex((byte) => byte < 0xff);
+  const from = latin1FromBytes(prefix);
+  if (last < 0) return { from, to: endless };
+  const next = String.fromCharCode((prefix[last] ?? 0) + 1);
+  return { from, to: from.slice(0, last) + next };
+}

@@ -1,0 +1,68 @@
+/**
+ * Which keys are held for transactions across clusters. A range is held as a whole, with the keys
+ * that do not exist in it. What several hold is free when the last of them lets go.
+ */
+import { isInside, isSingle, SortedEntries, type KeyRange } from "#cluster/mvcc";
+
+interface HeldKey {
+  readonly key: string;
+  holders: number;
+}
+
+export class KeyLocks {
+  readonly #keys = new SortedEntries<HeldKey>();
+  /** Those of more than one key. */
+  #ranges: readonly KeyRange[] = [];
+  readonly #byHolder = new Map<bigint, readonly KeyRange[]>();
+
+  get isEmpty(): boolean {
+    return this.#byHolder.size === 0;
+  }
+
+  /** Whether any key of the range is held. */
+  touches(range: KeyRange): boolean {
+    if (this.isEmpty) return false;
+    if (isSingle(range)) return this.has(range.from);
+    const [first] = this.#keys.within(range);
+    return first !== undefined || this.#ranges.some((held) => isOverlapping(held, range));
+  }
+
+  has(key: string): boolean {
+    if (this.isEmpty) return false;
+    return this.#keys.find(key) !== undefined || this.#ranges.some((held) => isInside(held, key));
+  }
+
+  /** The holder must have none yet. */
+  hold(holder: bigint, ranges: readonly KeyRange[]): void {
+    this.#byHolder.set(holder, ranges);
+    for (const range of ranges) {
+      if (!isSingle(range)) this.#ranges = [...this.#ranges, range];
+      else this.#holdKey(range.from);
+    }
+  }
+
+  free(holder: bigint): void {
+    for (const range of this.#byHolder.get(holder) ?? []) {
+      if (isSingle(range)) this.#freeKey(range.from);
+      else this.#ranges = this.#ranges.toSpliced(this.#ranges.indexOf(range), 1);
+    }
+    this.#byHolder.delete(holder);
+  }
+
+  #holdKey(key: string): void {
+    const held = this.#keys.find(key);
+    if (held === undefined) this.#keys.insert({ key, holders: 1 });
+    else held.holders++;
+  }
+
+  #freeKey(key: string): void {
+    const held = this.#keys.find(key);
+    if (held === undefined) return;
+    held.holders--;
+    if (held.holders === 0) this.#keys.remove(key);
+  }
+}
+
+function isOverlapping(one: KeyRange, other: KeyRange): boolean {
+  return one.from < other.to && other.from < one.to;
+}

@@ -1,0 +1,47 @@
+/** Which keys a request may write, and which ones a part of a transaction across clusters needs. */
+import { emptyBytes } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { keyRange, type KeyRange } from "#cluster/mvcc";
+
+type Keys = Pick<etcd.RangeRequest, "key" | "rangeEnd">;
+
+const rangeOf = ({ key, rangeEnd }: Keys): KeyRange => keyRange(key, rangeEnd);
+const single = (key: Uint8Array): KeyRange => keyRange(key, emptyBytes);
+
+/**
+ * The end of a lease is none of them: it leaves out what is held.
+ * @yields a range for each write, of both branches of a transaction
+ */
+export function* writtenRanges({
+  put,
+  deleteRange,
+  txn,
+  bulkBatch,
+}: Partial<etcd.InternalRaftRequest>): Generator<KeyRange, undefined> {
+  if (put !== undefined) yield single(put.key);
+  if (deleteRange !== undefined) yield rangeOf(deleteRange);
+  if (txn !== undefined) yield* writtenBy([...txn.success, ...txn.failure]);
+  for (const { key } of bulkBatch?.puts ?? []) yield single(key);
+}
+
+function* writtenBy(operations: readonly etcd.RequestOp[]): Generator<KeyRange, undefined> {
+  for (const { requestPut, requestDeleteRange, requestTxn } of operations) {
+    yield* writtenRanges({ put: requestPut, deleteRange: requestDeleteRange, txn: requestTxn });
+  }
+}
+
+/** What a part holds until the outcome: all that it writes, and that its conditions rest on. */
+export function heldRanges(txn: etcd.TxnRequest): readonly KeyRange[] {
+  const ranges = [...txn.compare.map(rangeOf), ...writtenBy(txn.success)];
+  const byName = new Map(
+    ranges.map((range) => [`${range.from.length} ${range.from}${range.to}`, range]),
+  );
+  return [...byName.values()];
+}
+
+/** What a part reads need not be held: it is read in the order of the chain. */
+export function readRanges({ success }: etcd.TxnRequest): readonly KeyRange[] {
+  return success.flatMap(({ requestRange }) =>
+    requestRange === undefined ? [] : [rangeOf(requestRange)],
+  );
+}

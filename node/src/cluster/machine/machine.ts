@@ -1,0 +1,406 @@
+/**
+ * What a cluster agrees on, as etcd has it: keys and their history, leases, alarms. It is told
+ * committed entries one after the other and answers each; it knows no clock, disk or wire. What is
+ * newer than the last checkpoint lies in memory, and the log brings it back after a crash.
+ */
+import {
+  assert,
+  finish,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { TableWrite } from "#ports";
+import { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
+import {
+  Alarms,
+  checkPut,
+  checkRevision,
+  ClusterError,
+  createRead,
+  decodeState,
+  DeferredAnswer,
+  deleteInSteps,
+  deleteKey,
+  encodeState,
+  hashVersions,
+  keysPerStep,
+  kindOfEntry,
+  Lessor,
+  noteFromKey,
+  Notes,
+  put as putKey,
+  recordsOf,
+  responseOf,
+  SnapshotReads,
+  stateKey,
+  transact,
+  Versions,
+  Watches,
+  type Answer,
+  type CommittedValues,
+  type Keyspace,
+  type KvHash,
+  type Outcome,
+  type Watcher,
+} from "#cluster/mvcc";
+import { Auth } from "#cluster/auth";
+import { BulkWrites } from "./bulk-writes.ts";
+import { ReservedIds } from "./reserved-ids.ts";
+import { ExternalWrites } from "./external-writes.ts";
+
+/** Seconds. As etcd has it with its usual timeouts: one and a half elections, rounded up. */
+const leaseTtlMin = 2;
+
+export interface MachineOptions {
+  readonly committed: CommittedValues;
+}
+
+interface Entry {
+  readonly index: number;
+  readonly request: etcd.InternalRaftRequest;
+}
+
+export interface Changes {
+  /** The last entry that is in them. */
+  readonly index: number;
+  /** Made as they are iterated, which is done once; entries may be applied meanwhile. */
+  readonly writes: Iterable<TableWrite>;
+  /** To be called once the engine has them, before the next changes are taken. */
+  readonly saved: () => void;
+}
+
+export class KeyValueMachine {
+  readonly leases: Lessor;
+  readonly alarms: Alarms;
+  readonly outside: ExternalWrites;
+  readonly ids: ReservedIds;
+  readonly auth: Auth;
+  readonly across: CrossClusterState;
+  readonly reads: SnapshotReads;
+  readonly #bulk: BulkWrites;
+  readonly #versions: Versions;
+  readonly #notes = new Notes();
+  #watches: Watches;
+  readonly #keyspace: Keyspace;
+  #appliedIndex = 0;
+  #isSaving = false;
+  #successor: KeyValueMachine | undefined;
+
+  constructor({ committed }: MachineOptions) {
+    this.#versions = new Versions(committed);
+    this.#watches = new Watches(this.#versions);
+    this.leases = new Lessor({ store: this.#notes, ttlMin: leaseTtlMin });
+    this.alarms = new Alarms(this.#notes);
+    this.outside = new ExternalWrites({ committed, store: this.#notes });
+    this.ids = new ReservedIds(this.#notes);
+    this.#keyspace = { versions: this.#versions, leases: this.leases };
+    this.reads = new SnapshotReads(this.#keyspace);
+    this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
+    this.auth = new Auth(this.#notes);
+    this.across = new CrossClusterState({
+      store: this.#notes,
+      keyspace: this.#keyspace,
+      refusalOf: (request) => this.alarms.refusalOf(request),
+      endRevision: () => {
+        if (this.#versions.endRevision()) this.#watches.notify();
+      },
+    });
+  }
+
+  get appliedIndex(): number {
+    return this.#appliedIndex;
+  }
+
+  get revision(): number {
+    return this.#versions.revision;
+  }
+
+  /** −1 before the first compaction. */
+  get compactRevision(): number {
+    return this.#versions.compactRevision;
+  }
+
+  /** One entry of the engine, in key order, before anything else. */
+  load([key, value]: readonly [Uint8Array, Uint8Array]): void {
+    const kind = kindOfEntry(key);
+    if (kind === "version") {
+      for (const record of this.#versions.load(key, value)) {
+        this.leases.attach(latin1FromBytes(record.key), record.lease);
+      }
+    }
+    if (kind === "note") this.#notes.load(noteFromKey(key), value);
+    if (kind === "longNote") this.#notes.loadLong(value);
+    if (kind !== "state") return;
+    const state = decodeState(value);
+    this.#appliedIndex = state.appliedIndex;
+    this.#versions.restore(state);
+  }
+
+  /** After the last entry. */
+  loaded(): void {
+    this.leases.loaded();
+    this.alarms.loaded();
+    this.auth.loaded();
+    this.across.loaded();
+  }
+
+  /**
+   * Takes the place of a machine that has fallen behind, once the state of another member is loaded
+   * here: whoever watches there goes on here, where it was.
+   */
+  succeed(before: KeyValueMachine): void {
+    before.#successor = this;
+    before.reads.close();
+    this.#watches = before.#watches;
+    this.#watches.follow(this.#versions);
+  }
+
+  /** One committed entry, without a pause. What it refuses, every member refuses alike. */
+  apply(entry: Entry): Result<Outcome, ClusterError> {
+    return finish(this.applyInSteps(entry));
+  }
+
+  /** Between its steps readers see the revision before it, and nothing is applied or saved. */
+  applyInSteps(entry: Entry): Work<Result<Outcome, ClusterError>> {
+    assert(entry.index > this.#appliedIndex, "entries come once and in order");
+    this.#appliedIndex = entry.index;
+    return this.applyBefore(entry.request);
+  }
+
+  /**
+   * A request out of another log, which the next entry gives its place in the order.
+   * @yields as `applyInSteps`
+   */
+  *applyBefore(request: etcd.InternalRaftRequest): Work<Result<Outcome, ClusterError>> {
+    const answer = yield* this.#answer(request);
+    if (this.#versions.endRevision()) this.#watches.notify();
+    if (answer.kind === "refused") return answer;
+    return ok(Object.assign(answer.value, { revision: this.revision }));
+  }
+
+  /** Without a pause, for reads that are known to be small; others go through `reads`. */
+  range(request: etcd.RangeRequest): Result<etcd.RangeResponse, ClusterError> {
+    const versions = this.#versions;
+    const error = checkRevision(versions, request.revision);
+    if (error !== undefined) return refused(error);
+    return ok(responseOf(versions, createRead(request, versions.committed)));
+  }
+
+  /** The first key that the request finds at the present revision. Nothing is counted. */
+  first(request: etcd.RangeRequest): etcd.KeyValue | undefined {
+    const read = createRead({ ...request, revision: 0n, limit: 1n }, this.#versions.committed);
+    return recordsOf(this.#versions, read).kvs[0];
+  }
+
+  /**
+   * A watch is pulled: take until nothing comes, and again after each `wake`. The request has been
+   * checked.
+   */
+  watch(request: etcd.WatchCreateRequest, wake: () => void): Watcher {
+    return this.#watches.watch(request, wake);
+  }
+
+  /** @yields between the steps of long work, for whoever runs it to give the event loop back */
+  *hashKv(revision: bigint): Work<Result<KvHash, ClusterError>> {
+    const work = hashVersions(this.#versions, revision);
+    // The engine drops the entries of a machine whose place another has taken.
+    while (this.#successor === undefined) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      yield;
+    }
+    return yield* this.#successor.hashKv(revision);
+  }
+
+  /** All versions, with those that the next checkpoint removes. */
+  get sizeBytes(): number {
+    return this.#versions.bytes + this.#versions.removedBytes;
+  }
+
+  /** What the quota counts. */
+  get sizeInUseBytes(): number {
+    return this.#versions.bytes;
+  }
+
+  /** Bytes of values that the next checkpoint would write: when to make one. */
+  get unsavedBytes(): number {
+    return this.#versions.unsavedBytes;
+  }
+
+  /** Everything since the last call, to be written as one batch. */
+  takeChanges(): Changes {
+    assert(!this.#isSaving, "changes are taken once those before are saved");
+    assert(!this.#versions.hasChanges, "changes are taken between entries");
+    this.#isSaving = true;
+    const versions = this.#versions.takeWrites();
+    const outside = this.outside.takeWrites();
+    const index = this.#appliedIndex;
+    const { revision, compactRevision, cleanedRevision } = this.#versions;
+    const state = { appliedIndex: index, revision, compactRevision, cleanedRevision };
+    return {
+      index,
+      writes: joined([
+        [{ key: stateKey, value: encodeState(state) }],
+        this.#notes.takeWrites(),
+        outside.writes,
+        versions.writes,
+      ]),
+      saved: () => {
+        this.#isSaving = false;
+        versions.saved();
+        outside.saved();
+      },
+    };
+  }
+
+  /** Whether `clean` has nothing to do. */
+  get isClean(): boolean {
+    return this.#versions.cleanedRevision === this.compactRevision;
+  }
+
+  /** Removes what compactions left, of so many keys and versions; false when nothing is left. */
+  clean(max: number): boolean {
+    return this.#versions.clean(max);
+  }
+
+  *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    const error =
+      this.alarms.refusalOf(request) ??
+      this.auth.check(request, (id) => this.leases.keysOf(id)) ??
+      this.across.checkFree(request);
+    if (error !== undefined) return refused(error);
+    const { deleteRange, txn, leaseRevoke } = request;
+    if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
+    if (txn !== undefined) return yield* this.#transact(txn);
+    if (leaseRevoke !== undefined) return yield* this.#revoke(leaseRevoke.id, request);
+    return (
+      this.#answerKeys(request) ??
+      this.#answerLeases(request) ??
+      this.#answerOthers(request) ??
+      this.#answerAuth(request)
+    );
+  }
+
+  /** What is left: requests about users and roles, and entries without any. */
+  #answerAuth(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> {
+    const isAuth = Object.entries(request).some(
+      ([name, part]) => name.startsWith("auth") && part !== undefined,
+    );
+    if (!isAuth) return ok({ kind: "nothing" });
+    const answer = this.auth.apply(request);
+    return answer.kind === "refused" ? answer : ok({ kind: "auth", response: answer.value });
+  }
+
+  #answerKeys(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
+    const { range, put, compaction, bulkBatch } = request;
+    if (range !== undefined) {
+      const answer = this.range(range);
+      return answer.kind === "refused" ? answer : ok({ kind: "range", response: answer.value });
+    }
+    if (put !== undefined) {
+      const error = checkPut(this.#keyspace, put);
+      if (error !== undefined) return refused(error);
+      return ok({ kind: "put", response: putKey(this.#keyspace, put) });
+    }
+    if (bulkBatch !== undefined) return this.#bulk.apply(bulkBatch);
+    return compaction === undefined ? undefined : this.#compact(compaction);
+  }
+
+  #answerLeases(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
+    const { leaseGrant, leaseCheckpoint } = request;
+    if (leaseGrant !== undefined) return this.#grant(leaseGrant);
+    if (leaseCheckpoint !== undefined) {
+      for (const checkpoint of leaseCheckpoint.checkpoints) {
+        if (this.#isGrantedSince(checkpoint.id, request)) continue;
+        const error = this.leases.checkpoint(checkpoint);
+        if (error !== undefined) return refused(error);
+      }
+      return ok({ kind: "leaseCheckpoint" });
+    }
+    return undefined;
+  }
+
+  #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
+    const { alarm, outsideWrites, reserveIds, chainHeight, changeGrant, skipBlocks } = request;
+    const { resolveInDoubt } = request;
+    if (alarm !== undefined) return ok({ kind: "alarm", response: this.alarms.apply(alarm) });
+    if (reserveIds !== undefined) return this.ids.apply(reserveIds);
+    if (chainHeight !== undefined) {
+      return ok({ kind: "chainHeight", isNew: this.across.apply(chainHeight) });
+    }
+    if (changeGrant !== undefined) {
+      this.across.grants.change(changeGrant);
+      return ok({ kind: "changeGrant" });
+    }
+    if (skipBlocks !== undefined) {
+      this.across.skipBlocks();
+      return ok({ kind: "skipBlocks" });
+    }
+    if (resolveInDoubt !== undefined) {
+      const error = this.across.resolve(resolveInDoubt);
+      return error === undefined ? ok({ kind: "resolveInDoubt" }) : refused(error);
+    }
+    if (outsideWrites === undefined) return undefined;
+    return ok({ kind: "outsideWrites", isNew: this.outside.apply(outsideWrites) });
+  }
+
+  *#delete(request: etcd.DeleteRangeRequest): Work<Answer> {
+    const encode = this.reads.deferred(yield* deleteInSteps(this.#keyspace, request));
+    return new DeferredAnswer({ kind: "deleteRange", wire: etcd.deleteRangeResponseWire, encode });
+  }
+
+  *#transact(request: etcd.TxnRequest): Work<Result<Answer, ClusterError>> {
+    const reply = yield* transact(this.#keyspace, request);
+    if (reply.kind === "refused") return reply;
+    const encode = this.reads.deferred(reply.value);
+    return ok(new DeferredAnswer({ kind: "txn", wire: etcd.txnResponseWire, encode }));
+  }
+
+  #compact({ revision }: etcd.CompactionRequest): Result<Answer, ClusterError> {
+    if (revision <= BigInt(this.compactRevision)) {
+      return refused(new ClusterError("REVISION_COMPACTED"));
+    }
+    if (revision > BigInt(this.revision)) return refused(new ClusterError("REVISION_FUTURE"));
+    this.#versions.compact(Number(revision));
+    return ok({ kind: "compaction", response: { header: undefined } });
+  }
+
+  #grant(request: etcd.LeaseGrantRequest): Result<Answer, ClusterError> {
+    const granted = this.leases.grant(request, this.#appliedIndex);
+    if (granted.kind === "refused") return granted;
+    const { id, ttl } = granted.value;
+    const response = { header: undefined, id, ttl: BigInt(ttl), error: "" };
+    return ok({ kind: "leaseGrant", response });
+  }
+
+  /** Whether the id was granted again after the leader decided about the lease. */
+  #isGrantedSince(id: bigint, { decidedAt }: etcd.InternalRaftRequest): boolean {
+    return decidedAt > 0 && (this.leases.get(id)?.grantedAt ?? 0) > decidedAt;
+  }
+
+  /**
+   * All keys of the lease go in one revision; what is held goes after the outcome.
+   * @yields between batches of keys
+   */
+  *#revoke(id: bigint, request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    if (this.leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
+      return refused(new ClusterError("LEASE_NOT_FOUND"));
+    }
+    for (const [index, key] of (yield* this.leases.namesInSteps(id)).entries()) {
+      if ((index + 1) % keysPerStep === 0) yield;
+      const history = this.#versions.history(key);
+      const isFree = !this.across.isHeld(key);
+      if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
+    }
+    this.leases.revoke(id);
+    return ok({ kind: "leaseRevoke", response: { header: undefined } });
+  }
+}
+
+function* joined<Item>(parts: readonly Iterable<Item>[]): Generator<Item, undefined> {
+  for (const part of parts) yield* part;
+}

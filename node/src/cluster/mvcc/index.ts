@@ -1,0 +1,52 @@
+/**
+ * The multi-version key-value store with etcd 3.6's semantics: revisions, ranges, transactions,
+ * leases, watches and alarms. Pure: no disk, wire or clock.
+ */
+export { Alarms, alarmType, isGrowing } from "./alarms.ts";
+export {
+  checkDeleteRangeRequest,
+  checkName,
+  checkProposal,
+  checkPutRequest,
+  checkRangeRequest,
+  checkRequestBytes,
+  checkTxnRequest,
+  checkWatchRequest,
+  requestLimits,
+} from "./check-request.ts";
+export { holds } from "./compare.ts";
+export { ClusterError, clusterErrorCodes, type ClusterErrorCode } from "./errors.ts";
+export { hashVersions, type KvHash } from "./hash-versions.ts";
+export { endless, isInside, isSingle, keyRange, nameFromSpan, type KeyRange } from "./key-range.ts";
+export {
+  checkPut,
+  checkPutInside,
+  deleteInSteps,
+  deleteKey,
+  deleteRange,
+  put,
+  type Keyspace,
+} from "./key-values.ts";
+export { LeaseClock } from "./lease-clock.ts";
+export { Lessor } from "./lessor.ts";
+export { decodeLogEntry, storedRules } from "./log-entry.ts";
+export { Notes, type MachineStore } from "./machine-store.ts";
+export type { Answer, AuthResponse, Outcome } from "./outcome.ts";
+export { RangeUnion } from "./range-union.ts";
+export { checkRevision, createRead, rangeResponse, recordsOf, responseOf } from "./read-range.ts";
+export { DeferredAnswer, SnapshotReads } from "./snapshot-reads.ts";
+export { SortedEntries } from "./sorted-entries.ts";
+export {
+  kindOfEntry,
+  noteFromKey,
+  noteKey,
+  outsideKey,
+  stateKey,
+  tableKeyBytesMax,
+} from "./table-keys.ts";
+export { decodeState, encodeState } from "./table-state.ts";
+export { touchedKeys } from "./touched-keys.ts";
+export { isReadOnly, transact } from "./transaction.ts";
+export type { CommittedValues } from "./version-blocks.ts";
+export { keysPerStep, Versions } from "./versions.ts";
+export { Watches, type Watcher } from "./watches.ts";

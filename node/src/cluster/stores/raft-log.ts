@@ -1,0 +1,158 @@
+/**
+ * The Raft logs of all groups of one member: one log of segments, one sync. Each record says what
+ * one group has to remember: its vote, entries, or where its log begins. Entries that others
+ * replaced are cut off by the record that holds the later ones; a file is never cut.
+ */
+import {
+  message,
+  optional,
+  raftEntryWire,
+  raftHardStateWire,
+  repeated,
+  safeUint64,
+  uint32,
+} from "@pyralog/chain/codec";
+import type { Entry, HardState, MemoryStorage, Snapshot } from "#cluster/raft";
+import { SegmentLog, storageLimits, type SegmentLogOptions } from "#storage";
+import { RaftGroupLog, type GroupRecord } from "./raft-group-log.ts";
+
+const placeWire = message("pyralog.cluster.v1.LogPlace", {
+  term: safeUint64(1),
+  index: safeUint64(2),
+});
+
+const recordWire = message("pyralog.cluster.v1.LogRecord", {
+  group: uint32(1),
+  hardState: optional(2, raftHardStateWire),
+  /** The log begins after this entry; whatever it held before is void. */
+  start: optional(3, placeWire),
+  /** The entries up to this one are gone; those after it stay. */
+  compacted: optional(4, placeWire),
+  entries: repeated(5, raftEntryWire),
+});
+
+/** What one group writes at once; after a crash all of it is there, or nothing. */
+export interface RaftLogWrite {
+  readonly hardState?: HardState | undefined;
+  /** A state that came from elsewhere and is saved by now: the log begins anew after it. */
+  readonly start?: Snapshot | undefined;
+  readonly entries?: readonly Entry[];
+}
+
+/** A group that keeps more old segments than this for itself is written anew. */
+const segmentsIdleMax = 4;
+const nothing: GroupRecord = {
+  hardState: undefined,
+  start: undefined,
+  compacted: undefined,
+  entries: [],
+};
+
+export class RaftLog {
+  readonly #log: SegmentLog;
+  readonly #groups = new Map<number, RaftGroupLog>();
+
+  static async open(options: SegmentLogOptions): Promise<RaftLog> {
+    const log = new RaftLog(await SegmentLog.open(options));
+    try {
+      for await (const { bytes, segment } of log.#log.records()) {
+        const { group, ...record } = recordWire.decode(bytes);
+        log.#groupOf(group).replay(record, segment);
+      }
+      return log;
+    } catch (error) {
+      await log.close();
+      throw error;
+    }
+  }
+
+  private constructor(log: SegmentLog) {
+    this.#log = log;
+  }
+
+  /** What opening cut off its end. */
+  get cutBytes(): number {
+    return this.#log.cutBytes;
+  }
+
+  /**
+   * The group's log as Raft reads it: what is appended is in it at once, synced or not. `saved` is
+   * the state that the group's table holds; the log goes on from there. A group that is open is
+   * opened anew, for a state that has taken the place of its own.
+   * @throws StorageError `LOG_GAP` when entries between the two are missing
+   */
+  openGroup(group: number, saved: Snapshot): MemoryStorage {
+    const known = this.#groupOf(group);
+    known.close();
+    const { index, term } = saved.metadata;
+    if (!known.reaches({ index, term })) this.#append(group, { start: { index, term } });
+    return known.open(saved);
+  }
+
+  /** Takes what is to be kept; it is lost in a crash until a later `sync` resolves. */
+  append(group: number, { start, ...write }: RaftLogWrite): void {
+    if (start === undefined) return this.#append(group, write);
+    this.#append(group, { start: start.metadata });
+    this.#groupOf(group).storage.applySnapshot(start);
+    this.#append(group, write);
+  }
+
+  /** Resolves when everything appended before the call survives a power cut. */
+  sync(): Promise<void> {
+    return this.#log.sync();
+  }
+
+  /**
+   * Forgets a group's entries before `from`: the state that the group's table holds is later.
+   * Segments that no group needs are deleted.
+   */
+  async compact(group: number, from: number): Promise<void> {
+    const known = this.#groupOf(group);
+    if (from <= known.storage.firstIndex()) return;
+    const compacted = { index: from - 1, term: known.storage.term(from - 1) };
+    this.#append(group, { compacted, hardState: known.hardState });
+    const last = this.#log.segments.last;
+    for (const [idle, log] of this.#groups) {
+      if (log.firstSegment < last - segmentsIdleMax) this.#writeAnew(idle, log);
+    }
+    await this.#log.sync();
+    const needed = [...this.#groups.values()].map(({ firstSegment }) => firstSegment);
+    await this.#log.removeBefore(Math.min(...needed));
+  }
+
+  /** Gives up the groups that nobody opens again: a later `compact` frees their room. */
+  forget(isOver: (group: number) => boolean): void {
+    for (const group of this.#groups.keys()) if (isOver(group)) this.#groups.delete(group);
+  }
+
+  close(): Promise<void> {
+    return this.#log.close();
+  }
+
+  #append(group: number, write: Partial<GroupRecord>): void {
+    const record = { ...nothing, ...write };
+    this.#groupOf(group).replay(record, this.#write(group, record));
+  }
+
+  #writeAnew(group: number, known: RaftGroupLog): void {
+    const { hardState, start, entries } = known;
+    const record = recordWire.encode({ group, ...nothing, hardState, start, entries });
+    // It must be one record to be atomic. A later compaction finds fewer entries.
+    if (record.length > storageLimits.recordBytesMax) return;
+    known.liesFrom(this.#log.segments.last);
+    this.#log.append(record);
+  }
+
+  /** Answers with the segment in which the record lies, or before which it does not. */
+  #write(group: number, record: GroupRecord): number {
+    const segment = this.#log.segments.last;
+    this.#log.append(recordWire.encode({ group, ...record }));
+    return segment;
+  }
+
+  #groupOf(group: number): RaftGroupLog {
+    const known = this.#groups.get(group) ?? new RaftGroupLog();
+    this.#groups.set(group, known);
+    return known;
+  }
+}

@@ -1,0 +1,18 @@
+import { CommandError, textFromEndpoints, type Config } from "#config";
+
+/**
+ * @param instead what to do, where an etcd elsewhere keeps the data, told its endpoints
+ * @throws CommandError `ENGINE_OUTSIDE`
+ */
+export function refuseExternal(
+  { cluster, paths }: Config,
+  instead: (endpoints: string) => string,
+): void {
+  if (cluster.engine !== "etcd") return;
+  throw new CommandError({
+    code: "ENGINE_OUTSIDE",
+    message:
+      `${paths.configToml}: cluster.engine = "etcd": this node keeps no data itself; ` +
+      instead(textFromEndpoints(cluster.etcd)),
+  });
+}

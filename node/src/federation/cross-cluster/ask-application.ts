@@ -1,0 +1,35 @@
+import type { Application } from "@pyralog/chain/abci";
+import { ok, refused, type Result } from "@pyralog/chain/base";
+import type { Message } from "@pyralog/chain/codec";
+import { createHeight } from "@pyralog/chain/types";
+import { runSliced } from "#validator/drivers";
+import type { Clock, Timers } from "#ports";
+
+interface Asked<Request, Response> {
+  readonly path: string;
+  readonly wires: { readonly request: Message<Request>; readonly response: Message<Response> };
+  readonly request: Request;
+}
+
+export type AskApplication = <Request, Response>(
+  asked: Asked<Request, Response>,
+) => Promise<Result<Response, string>>;
+
+/** The node's own application, asked as clients ask it; it may refuse in its own words. */
+export function createAsking(parts: {
+  readonly application: Application;
+  readonly clock: Clock;
+  readonly timers: Timers;
+}): AskApplication {
+  return async ({ path, wires, request }) => {
+    const data = wires.request.encode(request);
+    const query = parts.application.query({ path, data, height: createHeight(0n), prove: false });
+    const { code, value, log } = await runSliced(query, parts);
+    return code === 0 ? ok(wires.response.decode(value)) : refused(log);
+  };
+}
+
+/** Whether a refusal says that the state has no such record, as opposed to a query that failed. */
+export function isNotFound(refusal: string): boolean {
+  return refusal.includes("code = NotFound");
+}

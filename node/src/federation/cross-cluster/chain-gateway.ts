@@ -1,0 +1,182 @@
+/**
+ * The chain's side of a cluster in its thread: tells it of each final height, reads to it what old
+ * and new ones said, and takes its answers. The cluster begins to take part when the registry on
+ * the chain names the agent of this node, with its current key or a retired one.
+ */
+import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
+import type { Application } from "@pyralog/chain/abci";
+import type { AgentKey, AgentKeys } from "#config";
+import type { Node } from "#validator/drivers";
+import type { Gap, Recalled } from "./machine/gap.ts";
+import type { HeightsRead } from "./machine/participant.ts";
+import type { Clock, Log, Timers } from "#ports";
+import type { ChainCall, ChainRequest } from "./chain-messages.ts";
+import { AnswerSender } from "./answer-sender.ts";
+import { createAsking, type AskApplication } from "./ask-application.ts";
+import { CrossClusterEvents } from "./cross-cluster-events.ts";
+import type { CrossClusterStatus } from "./in-doubt-reporter.ts";
+import { findOperator } from "./find-operator.ts";
+import { askParams, recall } from "./recall.ts";
+
+export interface ChainGatewayParts {
+  readonly node: Node;
+  readonly application: Application;
+  readonly crypto: Crypto;
+  readonly agentKey: AgentKey;
+  /** The cluster's, if it is known; else the one that names the agent. */
+  readonly operator: string;
+  readonly chainId: string;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+}
+
+/** How often the registry is asked until it names the agent. */
+const heightsPerLook = 10n;
+/** Another member's node may be a little further than this one. */
+const heightsAheadMax = 10n;
+/** Nanoseconds: some blocks. */
+const longAgo = 10_000_000_000n;
+
+export class ChainGateway {
+  readonly #parts: ChainGatewayParts;
+  readonly #ask: AskApplication;
+  readonly #news: CrossClusterEvents;
+  readonly #keys: readonly AgentKeys[];
+  #status: CrossClusterStatus | undefined;
+  #operator = "";
+  #sender: AnswerSender | undefined;
+  #isLooking = false;
+  #isAhead = false;
+  /** What the log said last about the registry. */
+  #complaint = "";
+
+  constructor(parts: ChainGatewayParts) {
+    this.#parts = parts;
+    this.#ask = createAsking(parts);
+    this.#news = new CrossClusterEvents(parts);
+    this.#keys = [parts.agentKey, ...parts.agentKey.retired];
+  }
+
+  /** The X25519 secrets, the current one first. */
+  get encryptionKeys(): readonly Uint8Array[] {
+    return this.#keys.map(({ encryption }) => encryption.secretKey);
+  }
+
+  /** Returns the way to end it. */
+  open(tell: (call: ChainCall) => void): () => void {
+    let looked: bigint | undefined;
+    return this.#parts.node.events.subscribe((event) => {
+      if (event.kind !== "block") return;
+      this.#news.add(event);
+      // Whoever is told of a height takes it for the newest.
+      if (this.#isLongAgo(event.block.header.time)) return;
+      const { height } = event;
+      this.#checkAhead(height);
+      if (this.#operator !== "") return tell({ kind: "height", height });
+      if (looked !== undefined && height - looked < heightsPerLook) return;
+      looked = height;
+      void this.#look(tell);
+    });
+  }
+
+  /** The cluster's thread wants something, or reports. */
+  async hear(asked: ChainRequest, tell: (call: ChainCall) => void): Promise<void> {
+    switch (asked.kind) {
+      case "read":
+        tell({ kind: "heights", number: asked.number, heights: await this.#read(asked.from) });
+        return;
+      case "recall":
+        tell({ kind: "recalled", number: asked.number, recalled: await this.#recall(asked.gap) });
+        return;
+      case "answer":
+        await this.#sender?.send(asked.answers);
+        return;
+      case "status":
+        this.#status = asked.status;
+    }
+  }
+
+  /** A node that is a block behind its peers all the time is up to date, too. */
+  #isLongAgo(time: bigint): boolean {
+    const { node, clock } = this.#parts;
+    return node.sync.catchingUp && clock.now() - time > longAgo;
+  }
+
+  /** Data of another chain, or from after the exported height, would miss outcomes in silence. */
+  #checkAhead(chainHeight: bigint): void {
+    const clusterHeight = this.#status?.height ?? 0n;
+    const wasAhead = this.#isAhead;
+    this.#isAhead = clusterHeight > chainHeight + heightsAheadMax;
+    if (!this.#isAhead || wasAhead) return;
+    const remedy = "if the chain began anew, restore a backup from before its first height";
+    const message = "the cluster's data has followed heights that this chain has not reached";
+    this.#parts.log.write("error", message, { clusterHeight, chainHeight, remedy });
+  }
+
+  async #read(from: bigint): Promise<HeightsRead> {
+    const heights = await this.#news.read(from);
+    if (heights.news.every(({ submitted }) => submitted.length === 0)) return heights;
+    const params = await askParams(this.#ask);
+    return params.kind === "ok"
+      ? { ...heights, sealedReadsBytesMax: params.value.readsBytesMax }
+      : heights;
+  }
+
+  async #recall(gap: Gap): Promise<Recalled | undefined> {
+    const { node, log } = this.#parts;
+    const height = (): bigint => node.index.height;
+    const recalled = await recall(gap, { ask: this.#ask, operator: this.#operator, height });
+    if (recalled.kind === "ok") return recalled.value;
+    const facts = { reason: recalled.error };
+    log.write("warn", "cross-cluster outcomes cannot be queried: trying again", facts);
+    return undefined;
+  }
+
+  async #look(tell: (call: ChainCall) => void): Promise<void> {
+    if (this.#isLooking) return;
+    const { node, log, operator: configured } = this.#parts;
+    this.#isLooking = true;
+    const found = await findOperator({
+      ask: this.#ask,
+      keys: this.#keys,
+      configured,
+      remembered: this.#status?.cluster,
+      validatorKey: node.publicKey.bytes,
+    });
+    this.#isLooking = false;
+    if (found.kind === "refused") return this.#complain(found.error.naming);
+    const { operator, others } = found.value;
+    if (others.length > 0) {
+      const facts = { operator, others: others.slice(0, 16).join(" ") };
+      log.write("warn", "other clusters name this node's agent too: they are ignored", facts);
+    }
+    this.#operator = operator;
+    const { mempool } = node;
+    const sending = { ask: this.#ask, mempool, keys: this.#keys, operator };
+    this.#sender = new AnswerSender({ ...this.#parts, ...sending });
+    log.write("info", "the cluster takes part in transactions across clusters", { operator });
+    tell({ kind: "follow", cluster: bytesFromBech32(operator).bytes });
+    tell({ kind: "height", height: node.index.height });
+  }
+
+  /** Says nothing of a cluster that has never taken part and is not asked to. */
+  #complain(naming: readonly string[]): void {
+    const { log } = this.#parts;
+    const operators = naming.slice(0, 16).join(" ");
+    const hasTakenPart = this.#status?.height !== undefined;
+    const complaint = operators === "" && hasTakenPart ? "unnamed" : operators;
+    if (complaint === this.#complaint) return;
+    this.#complaint = complaint;
+    if (operators !== "") {
+      log.write("error", "no cluster that names this node's agent is known to be its own", {
+        operators,
+        remedy: "write your cluster's operator as cluster.operator into config.toml",
+      });
+    } else if (hasTakenPart) {
+      log.write("error", "the cluster cannot follow the chain: no cluster names its agent", {
+        remedy: "restore config/agent_key.json, or name this agent with `pyralog cluster agent`",
+      });
+    }
+  }
+}

@@ -1,0 +1,298 @@
+/**
+ * A cluster's side of transactions across clusters, while this member leads: which heights of the
+ * chain it still needs, what each becomes in the cluster's log, and which answers the chain lacks.
+ * All that must survive lies in the cluster's own state, so each leader begins with nothing.
+ */
+import { emptyBytes, equalBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { sealBytes } from "@pyralog/chain/crypto";
+import type { HeightNews } from "@pyralog/chain/modules";
+import { createAddress } from "@pyralog/chain/types";
+import type { CrossClusterState, PreparedPart } from "#cluster/machine";
+import type { Gap, Recalled } from "./gap.ts";
+
+/** Without news the cluster notes that often how far it is: so much is read again at most. */
+const heightsPerMark = 100n;
+/** An answer that has not come into a block for so long is given again. */
+const heightsPerAnswer = 4n;
+const answersPerMessage = 32;
+/** So many transactions of skipped blocks are listed for the operator; the log counts all. */
+const missedMax = 1000;
+
+export interface ParticipantOptions {
+  /** The address of the cluster's operator. */
+  readonly cluster: Uint8Array;
+  /** What the cluster's log has come to. */
+  readonly state: () => Pick<
+    CrossClusterState,
+    "height" | "waiting" | "isBehind" | "maySkip" | "inDoubt"
+  >;
+  /** The height of the chain's first block. */
+  readonly initialHeight: bigint;
+  /** Returns undefined if decryption fails. */
+  readonly open: (part: Pick<SubmittedPart, "sender" | "sealed">) => OpenedPart | undefined;
+  readonly limits: Pick<etcd.ChainHeight, "deadlineHeightsMax" | "accountKeysMax">;
+}
+
+export type SubmittedPart = HeightNews["submitted"][number];
+export type OpenedPart = Pick<etcd.ChainPart, "txn" | "replyKey">;
+
+export type ParticipantInput =
+  /** The newest height that is final. */
+  | { readonly kind: "height"; readonly height: bigint }
+  | { readonly kind: "read"; readonly heights: HeightsRead }
+  /** `recalled` is undefined where the state could not be queried. */
+  | { readonly kind: "recalled"; readonly gap: Gap; readonly recalled: Recalled | undefined }
+  /** What was proposed is applied, or will never be. */
+  | { readonly kind: "proposed" };
+
+/** The heights from the one that was asked for, or from `base` where that is later. */
+export interface HeightsRead {
+  /** The first height whose block is still there. */
+  readonly base: bigint;
+  readonly through: bigint;
+  /** Those that say anything. */
+  readonly news: readonly HeightNews[];
+  /** The chain's parameter `reads_bytes_max`, where a height brings parts. */
+  readonly sealedReadsBytesMax?: number;
+}
+
+interface OwnNews extends HeightNews, Pick<Recalled, "forgotten" | "missed"> {}
+
+export type ParticipantEffect =
+  | { readonly kind: "read"; readonly from: bigint }
+  | { readonly kind: "propose"; readonly chainHeight: etcd.ChainHeight }
+  /** Together, as one message to the chain. */
+  | { readonly kind: "answer"; readonly parts: readonly PreparedPart[] }
+  /** Asks the chain's state about heights that have no blocks here. */
+  | { readonly kind: "recall"; readonly gap: Gap }
+  /** The cluster goes on after these heights. */
+  | {
+      readonly kind: "skipped";
+      readonly from: bigint;
+      readonly to: bigint;
+      readonly missed: number;
+      readonly isComplete: boolean;
+    }
+  /** Heights that the cluster needs are gone here: nothing goes on without its operator. */
+  | { readonly kind: "missing"; readonly from: bigint; readonly to: bigint };
+
+export class Participant {
+  readonly #options: ParticipantOptions;
+  #tip = 0n;
+  /** The next height to read. */
+  #next: bigint;
+  #isReading = false;
+  #isProposing = false;
+  /** Since when heights are gone; with each new one it is looked again. */
+  #missing: bigint | undefined;
+  #isStuck = false;
+  /** What the cluster's log lacks. The chain bounds how many transactions wait. */
+  #news: readonly OwnNews[] = [];
+  #answerLimits: etcd.ChainHeight["answerLimits"];
+  /** Unreadable parts that this leader cannot decrypt either. */
+  readonly #undecryptable = new Set<bigint>();
+  /** Transactions that this cluster takes part in and that have no outcome yet. */
+  readonly #open: Set<bigint>;
+  /** What the chain has as this cluster's answers, further on than the log is. */
+  readonly #answers = new Map<bigint, boolean>();
+  /** At which height each answer was given last. */
+  readonly #given = new Map<bigint, bigint>();
+
+  constructor(options: ParticipantOptions) {
+    this.#options = options;
+    const state = options.state();
+    this.#next = (state.height ?? 0n) + 1n;
+    this.#open = new Set(state.waiting().map(({ part }) => part.id));
+  }
+
+  step(input: ParticipantInput): readonly ParticipantEffect[] {
+    return [...this.#take(input), ...this.#read(), ...this.#propose(), ...this.#answer()];
+  }
+
+  #take(input: ParticipantInput): readonly ParticipantEffect[] {
+    switch (input.kind) {
+      case "height":
+        if (input.height > this.#tip) this.#tip = input.height;
+        this.#isStuck = false;
+        return [];
+      case "proposed": {
+        this.#isProposing = false;
+        const { height = 0n } = this.#options.state();
+        this.#news = this.#news.filter((news) => news.height > height);
+        return [];
+      }
+      case "read":
+        this.#isReading = false;
+        return this.#add(input.heights);
+      case "recalled":
+        this.#isReading = false;
+        if (input.recalled !== undefined) return this.#skip(input.gap.through, input.recalled);
+        this.#isStuck = true;
+        return [];
+    }
+  }
+
+  #add({ base, through, news, sealedReadsBytesMax }: HeightsRead): readonly ParticipantEffect[] {
+    if (sealedReadsBytesMax !== undefined) {
+      this.#answerLimits = { readsBytesMax: Math.max(0, sealedReadsBytesMax - sealBytes) };
+    }
+    const { height, isBehind } = this.#options.state();
+    const isNew = height === undefined && !isBehind;
+    if (base > this.#next && !isNew) return this.#miss(base - 1n);
+    for (const one of news) {
+      const own = this.#ownOf(one);
+      if (own !== undefined) this.#news = [...this.#news, own];
+    }
+    if (through >= this.#next) this.#next = through + 1n;
+    return [];
+  }
+
+  /**
+   * The heights before an exported genesis never had blocks here. They are crossed without the
+   * operator if the state shows that the cluster has missed nothing in them.
+   */
+  #miss(through: bigint): readonly ParticipantEffect[] {
+    const { state, initialHeight } = this.#options;
+    const isUntried = through + 1n === initialHeight && this.#missing !== this.#next;
+    if (!isUntried && !state().maySkip) return this.#wait(through);
+    this.#isReading = true;
+    return [{ kind: "recall", gap: { after: this.#next - 1n, through, ids: [...this.#open] } }];
+  }
+
+  #wait(to: bigint): readonly ParticipantEffect[] {
+    this.#isStuck = true;
+    if (this.#missing === this.#next) return [];
+    this.#missing = this.#next;
+    return [{ kind: "missing", from: this.#next, to }];
+  }
+
+  /** As if the last height that is gone had brought all that is still known. */
+  #skip(height: bigint, recalled: Recalled): readonly ParticipantEffect[] {
+    const { outcomes: decided, forgotten, isComplete } = recalled;
+    const isLossless = isComplete && recalled.missed.length === 0;
+    if (!isLossless && !this.#options.state().maySkip) return this.#wait(height);
+    const missed = recalled.missed.slice(0, missedMax);
+    for (const { id } of decided) this.#open.delete(id);
+    for (const { id } of missed) this.#open.add(id);
+    const news = { height, submitted: [], answered: [], decided, forgotten, missed };
+    this.#news = [...this.#news, news];
+    const from = this.#next;
+    this.#next = height + 1n;
+    return [{ kind: "skipped", from, to: height, missed: recalled.missed.length, isComplete }];
+  }
+
+  /** What concerns this cluster; nothing where nothing does. */
+  #ownOf({ height, submitted, answered, decided }: HeightNews): OwnNews | undefined {
+    const isOwn = ({ cluster }: { readonly cluster: Uint8Array }): boolean =>
+      equalBytes(cluster, this.#options.cluster);
+    const own = { height, submitted: submitted.filter(isOwn), answered: answered.filter(isOwn) };
+    for (const { id } of own.submitted) this.#open.add(id);
+    for (const { id, isYes } of own.answered) this.#answers.set(id, isYes);
+    // The cluster voted for these, and their parts stand in skipped blocks.
+    const missed = decided
+      .filter(({ id, isCommitted }) => isCommitted && this.#answers.has(id) && !this.#open.has(id))
+      .map(({ id }) => ({ id, account: emptyBytes }));
+    const ended = decided.filter(({ id }) => this.#open.delete(id));
+    const count = own.submitted.length + own.answered.length + ended.length + missed.length;
+    return count === 0 ? undefined : { ...own, decided: ended, forgotten: [], missed };
+  }
+
+  #read(): readonly ParticipantEffect[] {
+    if (this.#isReading || this.#isStuck || this.#next > this.#tip) return [];
+    this.#isReading = true;
+    return [{ kind: "read", from: this.#next }];
+  }
+
+  #propose(): readonly ParticipantEffect[] {
+    const [first] = this.#news;
+    if (this.#isProposing) return [];
+    const entry =
+      this.#decrypted() ?? (first === undefined ? this.#mark() : this.#entryFrom(first));
+    if (entry === undefined) return [];
+    this.#isProposing = true;
+    return [{ kind: "propose", chainHeight: { ...entry, cluster: this.#options.cluster } }];
+  }
+
+  /** The first part that an earlier leader could not decrypt and this one can. */
+  #decrypted(): etcd.ChainHeight | undefined {
+    for (const { prepared, reason } of this.#options.state().inDoubt()) {
+      const { id, account, sealed } = prepared.part;
+      if (reason !== "unreadable" || this.#undecryptable.has(id)) continue;
+      const opened = this.#options.open({ sender: createAddress(account), sealed });
+      if (opened === undefined) this.#undecryptable.add(id);
+      else {
+        const decrypted = [{ ...etcd.chainPartWire.empty(), id, txn: opened.txn }];
+        return { ...etcd.chainHeightWire.empty(), decrypted };
+      }
+    }
+    return undefined;
+  }
+
+  /** How far the cluster is, though nothing concerned it. */
+  #mark(): etcd.ChainHeight | undefined {
+    const { height, isBehind } = this.#options.state();
+    const seen = this.#next - 1n;
+    const isCurrent = this.#isCaughtUp;
+    const isAwaited = isCurrent && (height === undefined || isBehind);
+    const isFar = height !== undefined && seen - height >= heightsPerMark;
+    if (!(isAwaited || isFar) || seen === 0n) return undefined;
+    return { ...etcd.chainHeightWire.empty(), height: seen, isCurrent };
+  }
+
+  /**
+   * Nothing as long as a later height, still to be read, might have an answer of this cluster: one
+   * that was given before a backup was restored counts, and may not be given anew.
+   */
+  #entryFrom(news: OwnNews): etcd.ChainHeight | undefined {
+    const seen = this.#next - 1n;
+    const isKnown = news.submitted.every(({ deadline }) => deadline <= seen);
+    if (!isKnown && !this.#isCaughtUp) return undefined;
+    return {
+      ...etcd.chainHeightWire.empty(),
+      ...this.#options.limits,
+      answerLimits: this.#answerLimits,
+      height: news.height,
+      parts: news.submitted.map((part) => this.#partFrom(part)),
+      outcomes: news.decided,
+      answers: news.answered.map(({ id, isYes }) => ({ id, isYes })),
+      forgotten: news.forgotten.map((id) => ({ id })),
+      missed: news.missed.map((part) => ({ ...etcd.chainPartWire.empty(), ...part })),
+    };
+  }
+
+  #partFrom(part: SubmittedPart): etcd.ChainPart {
+    const { id, sender, deadline, sealed } = part;
+    const answer = this.#answers.get(id);
+    const { open, yes, no } = etcd.boundAnswer;
+    const bound = answer === undefined ? open : answer ? yes : no;
+    const common = { ...etcd.chainPartWire.empty(), id, account: sender, deadline, bound };
+    const opened = this.#options.open(part);
+    if (opened === undefined) return { ...common, refusal: "unreadable", sealed };
+    return { ...common, ...opened };
+  }
+
+  get #isCaughtUp(): boolean {
+    return this.#tip > 0n && this.#next > this.#tip;
+  }
+
+  /** Only once all is applied that the chain has: some of it may be an answer. */
+  #answer(): readonly ParticipantEffect[] {
+    if (!this.#isCaughtUp || this.#news.length > 0 || this.#isProposing) return [];
+    this.#answers.clear();
+    const waiting = this.#options.state().waiting();
+    const lacking = waiting.filter(({ isAnswered }) => !isAnswered);
+    const ids = new Set(lacking.map(({ part }) => part.id));
+    for (const id of this.#given.keys()) if (!ids.has(id)) this.#given.delete(id);
+    const parts = lacking.filter(({ part }) => {
+      const given = this.#given.get(part.id);
+      return given === undefined || this.#tip - given >= heightsPerAnswer;
+    });
+    for (const { part } of parts) this.#given.set(part.id, this.#tip);
+    const messages = Math.ceil(parts.length / answersPerMessage);
+    return Array.from({ length: messages }, (_, index) => ({
+      kind: "answer",
+      parts: parts.slice(index * answersPerMessage, (index + 1) * answersPerMessage),
+    }));
+  }
+}

@@ -1,0 +1,138 @@
+/**
+ * The cluster's data in a thread of its own: no load of its clients holds the event loop that
+ * consensus runs on. It is told what to open, says when it is open, and ends when asked to.
+ */
+import { parentPort, workerData } from "node:worker_threads";
+import { assert } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { memberIdOf, peerUrl } from "#cluster/machine";
+import { textFromPeerAddress, textFromTcpAddress } from "#config";
+import { openMember, type ClusterMember } from "#cluster/drivers";
+import { createEtcdServer } from "#api/etcd";
+import {
+  createLibp2pWire,
+  createLog,
+  freeBytesUnder,
+  LinkControl,
+  loadCrypto,
+  memberWireLimits,
+  openDisk,
+  openTable,
+  peerIdFromSecretKey,
+  systemClock,
+  systemEntropy,
+  systemTimers,
+} from "#io";
+import type { Disk, Table } from "#ports";
+import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
+import { listenAt, tlsFrom } from "./listening.ts";
+import { ThreadChain } from "./thread-chain.ts";
+import {
+  portableFrom,
+  type ClusterCall,
+  type ClusterEvent,
+  type ClusterOrder,
+} from "./thread-messages.ts";
+
+export interface ThreadWorld {
+  /** Another one for whoever must know what is written when. */
+  readonly openDisk: (root: string) => Promise<Disk>;
+}
+
+/** RocksDB's own default, four times that of its package. */
+const bufferBytes = 64 * 1024 * 1024;
+
+const tell = (news: ClusterEvent): void => parentPort?.postMessage(news);
+const failed = (error: unknown): void => tell({ kind: "failed", error: portableFrom(error) });
+
+export async function runThread(world: ThreadWorld = { openDisk }): Promise<void> {
+  // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own other half sends it
+  await run(workerData as ClusterOrder, world).catch(failed);
+}
+
+async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
+  assert(parentPort !== null, "it is called in a thread");
+  const { config, directory } = order;
+  assert(config.listen !== undefined, "a cluster without clients is not started");
+  const log = createLog(order.log).module("cluster");
+  const links = new LinkControl(order.links);
+  parentPort.on("message", (call: ClusterCall) => {
+    if (call.kind === "links") links.set(call.conditions);
+    else if (call.kind === "stop") void stop();
+    else chain.hear(call);
+  });
+  const table = await openTable(`${directory}/data.db`, { log, bufferBytes });
+  const member = await createMember(order, { ...world, table, links });
+  await member.start();
+  const { crypto } = await loadCrypto();
+  const chain = new ThreadChain({ order, member, crypto, log, tell });
+  const { host, port } = config.listen;
+  const tls = tlsFrom(config);
+  const self = await peerIdFromSecretKey(order.secretKey);
+  const hostNames = hostNamesOf(config, self);
+  const server = createEtcdServer({ backend: member, host, port, hostNames, ...tls, log });
+  await listenAt(config.listen, server);
+  const clientUrls = clientUrlsOf(config, { self, host, port: server.address.port });
+  member.announce({ name: order.moniker, clientUrls });
+  tell({ kind: "open" });
+
+  async function stop(): Promise<void> {
+    await server.close();
+    await member.stop();
+    await table.close();
+    // It ends this thread alone, at once. The port to the node would keep the thread for ever, and
+    // what libp2p leaves behind keeps it for a second more.
+    process.exit();
+  }
+}
+
+/** The wire asks who may connect, which the member knows: it is opened over that very wire. */
+async function createMember(
+  order: ClusterOrder,
+  { table, links, ...world }: ThreadWorld & { readonly table: Table; readonly links: LinkControl },
+): Promise<ClusterMember> {
+  const { config, chainId, directory, secretKey } = order;
+  const self = await peerIdFromSecretKey(secretKey);
+  const founders = config.joins ? [] : foundersOf(order, self);
+  const log = createLog(order.log).module("cluster");
+  const isConfigured = (peer: string): boolean =>
+    config.members.some(({ peerId }) => peerId === peer);
+  const wire = await createLibp2pWire({
+    secretKey,
+    chainId: `${chainId}/cluster`,
+    listen: textFromTcpAddress(config.peerListen),
+    peers: config.members.map(textFromPeerAddress),
+    log,
+    accepts: (peer) => isConfigured(peer) || member.knows(peer),
+    limits: memberWireLimits,
+    control: links,
+  });
+  const member = await openMember({
+    id: memberIdOf(self),
+    founders,
+    disk: await world.openDisk(directory),
+    table,
+    wire,
+    clock: systemClock,
+    timers: systemTimers,
+    entropy: systemEntropy,
+    log,
+    quotaBytes: config.quotaBytes,
+    freeBytes: () => freeBytesUnder(directory),
+    failed,
+  });
+  return member;
+}
+
+function foundersOf({ config, moniker }: ClusterOrder, self: string): readonly etcd.Member[] {
+  const alone = { peerId: self, ...config.peerListen };
+  const members = config.members.length === 0 ? [alone] : config.members;
+  return members.map(({ peerId, ...address }) => ({
+    id: BigInt(memberIdOf(peerId)),
+    // All founders begin with the same words; each tells its own name later.
+    name: members.length === 1 ? moniker : "",
+    peerUrls: [peerUrl({ node: peerId, address: textFromTcpAddress(address) })],
+    clientUrls: [],
+    isLearner: false,
+  }));
+}

@@ -1,0 +1,74 @@
+/** Runs the cluster's data, or the way to it, in a thread of its own, and tells how that goes. */
+import { Worker } from "node:worker_threads";
+import { textFromTcpAddress, type NodeSetup } from "#config";
+import type { ChainGateway } from "#federation/cross-cluster";
+import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
+import type { LinkControl, LogOptions } from "#io";
+import {
+  errorFromPortable,
+  type ClusterCall,
+  type ClusterEvent,
+  type ClusterOrder,
+} from "./thread-messages.ts";
+
+export interface RunningCluster {
+  stop(): Promise<void>;
+}
+
+/** Resolves once clients can connect. @throws PortError, or what else kept the thread from it */
+export function startCluster(parts: {
+  readonly setup: NodeSetup;
+  readonly log: LogOptions;
+  readonly links: LinkControl;
+  /** None where the cluster takes no part in transactions across clusters. */
+  readonly chain: ChainGateway | undefined;
+  readonly inDoubt: InDoubtCount;
+  /** What the thread runs, if not the usual. */
+  readonly entry?: URL | undefined;
+  /** It was running and cannot go on. */
+  readonly failed: (error: unknown) => void;
+}): Promise<RunningCluster> {
+  const { config, genesis, nodeKey, etcd } = parts.setup;
+  const order: ClusterOrder = {
+    config: config.cluster,
+    etcd,
+    chainId: genesis.chainId,
+    initialHeight: genesis.initialHeight,
+    moniker: config.general.moniker,
+    address: textFromTcpAddress(config.p2p.external ?? config.p2p.listen),
+    directory: `${config.paths.data}/cluster`,
+    secretKey: nodeKey.secretKey,
+    encryptionKeys: parts.chain?.encryptionKeys ?? [],
+    log: parts.log,
+    links: parts.links.conditions,
+  };
+  const entry =
+    etcd === undefined
+      ? (parts.entry ?? new URL("./thread.ts", import.meta.url))
+      : new URL("./external-etcd-thread.ts", import.meta.url);
+  const thread = new Worker(entry, { workerData: order });
+  const call = (what: ClusterCall): void => thread.postMessage(what);
+  parts.links.changed((conditions) => call({ kind: "links", conditions }));
+  const ended = new Promise<void>((resolve) => thread.once("exit", () => resolve()));
+  const stop = async (): Promise<void> => {
+    call({ kind: "stop" });
+    await ended;
+  };
+  return new Promise((resolve, reject) => {
+    let isOpen = false;
+    const fail = (error: unknown): void => {
+      if (isOpen) parts.failed(error);
+      else reject(error);
+    };
+    thread.on("error", fail);
+    thread.on("message", (news: ClusterEvent) => {
+      if (news.kind === "failed") return fail(errorFromPortable(news.error));
+      if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
+      if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
+      const unfollow = parts.chain?.open(call);
+      thread.once("exit", () => unfollow?.());
+      isOpen = true;
+      resolve({ stop });
+    });
+  });
+}

@@ -1,0 +1,65 @@
+/** What a node and the thread of its cluster say to each other. Everything is copied on the way. */
+import { ChainError, type Facts } from "@pyralog/chain/base";
+import type { ClusterConfig, EtcdAccess } from "#config";
+import { EtcdError, type EtcdErrorCode } from "#cluster/external-etcd";
+import type { LinkConditions, LogOptions } from "#io";
+import { PortError, type PortErrorCode } from "#ports";
+import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
+
+export interface ClusterOrder {
+  readonly config: ClusterConfig;
+  /** Of an etcd elsewhere, if one keeps the data. */
+  readonly etcd: EtcdAccess | undefined;
+  readonly chainId: string;
+  /** The height of the chain's first block. */
+  readonly initialHeight: bigint;
+  readonly moniker: string;
+  /** Where the chain's other nodes meet this one. */
+  readonly address: string;
+  /** Where the cluster's data lies. */
+  readonly directory: string;
+  /** The ed25519 seed of the node key. */
+  readonly secretKey: Uint8Array;
+  /** The X25519 secrets of the cluster's agent, retired ones too; none without an agent. */
+  readonly encryptionKeys: readonly Uint8Array[];
+  readonly log: LogOptions;
+  readonly links: LinkConditions;
+}
+
+/** What the thread is told while it runs. */
+export type ClusterCall =
+  | { readonly kind: "stop" }
+  | { readonly kind: "links"; readonly conditions: LinkConditions }
+  | ChainCall;
+
+export type ClusterEvent =
+  | { readonly kind: "open" }
+  | { readonly kind: "failed"; readonly error: PortableError }
+  | ChainRequest;
+
+/** An error keeps its class only within a thread. */
+export interface PortableError {
+  readonly message: string;
+  readonly stack: string;
+  readonly port?: { readonly code: PortErrorCode; readonly facts: Facts };
+  readonly etcd?: { readonly code: EtcdErrorCode; readonly facts: Facts };
+}
+
+export function portableFrom(error: unknown): PortableError {
+  const { message, stack = "" } = error instanceof Error ? error : new Error(String(error));
+  if (error instanceof PortError) {
+    return { message, stack, port: { code: error.code, facts: error.facts } };
+  }
+  if (error instanceof EtcdError) {
+    return { message, stack, etcd: { code: error.code, facts: error.facts } };
+  }
+  return { message, stack };
+}
+
+export function errorFromPortable({ message, stack, port, etcd }: PortableError): Error {
+  if (port !== undefined) return new PortError({ ...port, message });
+  if (etcd !== undefined) return new EtcdError({ ...etcd, message });
+  const error = new ChainError({ code: "CLUSTER_FAILED", message });
+  error.stack = stack;
+  return error;
+}

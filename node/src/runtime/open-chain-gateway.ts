@@ -1,0 +1,22 @@
+import { existsSync } from "node:fs";
+import { ConfigError, homePaths, loadAgentKey } from "#config";
+import { ChainGateway, type ChainGatewayParts } from "#federation/cross-cluster";
+
+/**
+ * What joins the node's cluster to the chain. Nothing where it has no agent, which the log says.
+ * @throws ConfigError where the agent's file is none
+ */
+export function openChainGateway(
+  parts: Omit<ChainGatewayParts, "agentKey"> & { readonly home: string },
+): ChainGateway | undefined {
+  const file = homePaths(parts.home).agentKey;
+  if (!existsSync(file)) {
+    parts.log.write("info", "no transactions across clusters: this home has no agent key", {
+      file,
+    });
+    return undefined;
+  }
+  const agentKey = loadAgentKey(file);
+  if (agentKey.kind === "refused") throw new ConfigError([agentKey.error]);
+  return new ChainGateway({ ...parts, agentKey: agentKey.value });
+}

@@ -1,0 +1,38 @@
+/** Opens the port for wallets and tools made for Ethereum, over what the chain's RPC asks too. */
+import type { Mempool } from "@pyralog/chain/mempool";
+import { isEthereumUntouched, type Config } from "#config";
+import { createEthereumServer, createEthereumView, type ViewBackend } from "#api/ethereum";
+import type { Clock, Log, Metrics, Timers } from "#ports";
+import type { ClientMemory, RpcServer } from "#api/http";
+
+export interface EthereumParts {
+  readonly config: Config;
+  readonly backend: ViewBackend;
+  readonly mempool: Mempool;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  readonly held: ClientMemory;
+}
+
+/** Nothing where it is not to be served, or cannot be where nobody asked for it. */
+export async function openEthereum(parts: EthereumParts): Promise<RpcServer | undefined> {
+  const { config, log } = parts;
+  const { listen } = config.ethereum;
+  if (listen === undefined) return undefined;
+  const view = createEthereumView(parts.backend, parts.mempool);
+  const settings = { ...config.ethereum, listen, section: "ethereum" };
+  const server = createEthereumServer({ ...parts, settings, view });
+  try {
+    await server.start();
+    return server;
+  } catch (error) {
+    const isTaken = error instanceof Error && "code" in error && error.code === "EADDRINUSE";
+    if (!isTaken || !isEthereumUntouched(config)) throw error;
+    // Scripts of earlier versions start several nodes on one machine, and name no such port.
+    const remedy = "write a free address as ethereum.laddr";
+    log.write("warn", "Ethereum's clients are not served here", { port: listen.port, remedy });
+    return undefined;
+  }
+}

@@ -1,0 +1,360 @@
+/**
+ * `pyralogd start`: makes the real ports, hands them to the drivers, opens the RPC, and stops
+ * cleanly when asked. Whatever ends a node for good ends the process, with one line that says why.
+ */
+import { availableParallelism } from "node:os";
+import type { Application } from "@pyralog/chain/abci";
+import type { Crypto } from "@pyralog/chain/crypto";
+import { executionLimits } from "@pyralog/chain/execution";
+import { timeToRfc3339 } from "@pyralog/chain/types";
+import { checkGenesis, createApplication } from "#validator/app";
+import {
+  isClusterUntouched,
+  loadNode,
+  textFromPeerAddress,
+  textFromTcpAddress,
+  type NodeSetup,
+} from "#config";
+import {
+  loadBlockTime,
+  loadState,
+  openNode,
+  type Node,
+  type NodeOptions,
+  type NodePorts,
+} from "#validator/drivers";
+import {
+  createLibp2pWire,
+  createLog,
+  createProofChecker,
+  LinkControl,
+  loadCrypto,
+  openDisk,
+  openTable,
+  systemClock,
+  systemTimers,
+  type Libp2pWireOptions,
+  type LogOptions,
+  type Logs,
+} from "#io";
+import { PortError, type Disk, type Log, type ObservedWire, type Table } from "#ports";
+import { createMetrics, type MetricsRegistry } from "./metrics/metrics.ts";
+import { createMetricsServer } from "./metrics/metrics-server.ts";
+import { createRpcServer, type NodeInfo } from "#api/comet";
+import { ClientMemory } from "#api/http";
+import { InDoubtCount } from "./metrics/in-doubt-count.ts";
+import { openChainGateway } from "./open-chain-gateway.ts";
+import { openEthereum } from "./open-ethereum.ts";
+import { startCluster } from "./cluster/start-cluster.ts";
+import { explainStart } from "./explain-start.ts";
+import { assertLimits, createLimits } from "./limits-table.ts";
+import { measuredWire } from "./metrics/measured-wire.ts";
+import { createBackend, type BackendParts } from "./node-backend.ts";
+import { logEvents } from "./log-events.ts";
+import { nodeInfoOf } from "./node-info.ts";
+import { encodeNodeInfo } from "./peer-info.ts";
+import { acceptParentControl } from "./parent-control.ts";
+import { recordMetrics } from "./metrics/record-metrics.ts";
+import { watchProgress } from "./watch-progress.ts";
+
+export interface StartOptions {
+  readonly home: string;
+  /** By key, as `{"p2p.laddr": "tcp://…"}`. */
+  readonly flags: Readonly<Record<string, string>>;
+  /** Made otherwise than from `#io`: by whoever must know when what is written or said. */
+  readonly world?: OuterWorld;
+}
+
+/** How the ports are made over which a node writes and speaks. */
+interface OuterWorld {
+  readonly openDisk: (root: string) => Promise<Disk>;
+  readonly openTable: (path: string, options: { readonly log: Log }) => Promise<Table>;
+  readonly createWire: (options: Libp2pWireOptions) => Promise<ObservedWire>;
+  readonly walSegmentBytes?: number;
+  /** The file that the cluster's thread runs; it calls `runClusterThread`. */
+  readonly clusterEntry?: URL;
+}
+
+const outerWorld: OuterWorld = { openDisk, openTable, createWire: createLibp2pWire };
+const world = { clock: systemClock, timers: systemTimers };
+/** How long a clean stop may take before the process ends all the same. */
+const stopMsMax = 2_000;
+
+/** Resolves when the node runs. @throws ConfigError before anything is written; CommandError */
+export async function start(options: StartOptions): Promise<void> {
+  const { home, flags, world: outer = outerWorld } = options;
+  const setup = loadNode({ home, flags, environment: process.env, checkGenesis });
+  const { logLevels: levels, logFormat } = setup.config.general;
+  const formatHere = process.stdout.isTTY ? "plain" : "json";
+  const logOptions = { levels, format: logFormat === "auto" ? formatHere : logFormat };
+  const logs = createLog(logOptions);
+  const log = logs.module("node");
+  const closing: Closing = [];
+  const stop = stopper(closing, log);
+  process.on("SIGTERM", () => void stop(0));
+  process.on("SIGINT", () => void stop(0));
+  const { chainId } = setup.genesis;
+  log.write("info", "starting", { chainId, home: setup.config.paths.home, pid: process.pid });
+  const failed = (error: unknown): void => {
+    log.write("error", "the node cannot go on", { err: explainStart(error, setup) });
+    void stop(1);
+  };
+  try {
+    await run({ setup, outer, logs, logOptions, links: new LinkControl(), closing, failed });
+  } catch (error) {
+    // A validator that nobody can reach or stop must not stay behind.
+    await closeAll(closing, log);
+    setTimeout(() => process.exit(1), stopMsMax).unref();
+    throw explainStart(error, setup);
+  }
+}
+
+interface Run {
+  readonly setup: NodeSetup;
+  readonly outer: OuterWorld;
+  readonly logs: Logs;
+  readonly logOptions: LogOptions;
+  readonly links: LinkControl;
+  readonly closing: Closing;
+  readonly failed: (error: unknown) => void;
+}
+
+/** What of the real world a node stands on, all of it open. */
+interface Opened {
+  readonly ports: NodePorts & { readonly wire: ObservedWire };
+  readonly crypto: Crypto;
+  readonly metrics: MetricsRegistry;
+  readonly info: NodeInfo;
+}
+
+async function run(parts: Run): Promise<void> {
+  const { setup, outer, logs, closing, failed } = parts;
+  const { config, genesis, validatorKey } = setup;
+  const wireLimits = { inboundMax: config.p2p.inboundPeersMax };
+  assertLimits(createLimits({ mempool: mempoolLimitsOf(setup), wire: wireLimits }));
+  const { ports, crypto, metrics, info } = await openPorts(parts);
+  const { versionsMax } = config.state;
+  const state = await loadState(ports.applicationTable, { versionsMax });
+  const { gasPricesMin } = config.app;
+  const time = await loadBlockTime(ports.chainTable);
+  const application = createApplication({
+    state,
+    time,
+    crypto,
+    node: { gasPrices: gasPricesMin, upgrades: setup.upgrades },
+  });
+  const node = await openNode({
+    ports,
+    genesis,
+    application,
+    crypto,
+    secretKey: validatorKey.secretKey,
+    timeouts: timeoutsOf(setup),
+    mempool: mempoolLimitsOf(setup),
+    blocksKept: config.app.blocksKeptMin,
+    ...(outer.walSegmentBytes === undefined ? {} : { walSegmentBytes: outer.walSegmentBytes }),
+    failed,
+  });
+  closing.unshift(() => node.stop());
+  const { wire, clock } = ports;
+  recordMetrics({ node, metrics, wire, clock });
+  const log = logs.module("consensus");
+  logEvents(node, log);
+  const unwatch = watchProgress({ ...world, node, wire, log });
+  closing.unshift(() => Promise.resolve(unwatch()));
+  if (state.latest().version === 0n && genesis.genesisTime > clock.now()) {
+    const facts = { genesisTime: timeToRfc3339(genesis.genesisTime) };
+    logs.module("node").write("info", "no block before the time of genesis: waiting", facts);
+  }
+  await node.start();
+  const inDoubt = new InDoubtCount(metrics);
+  const served = { node, application, wire, info: inDoubt.shownIn(info), metrics };
+  const rpcPort = await openRpc(parts, served);
+  await startMetrics({ setup, metrics, log: logs.module("rpc"), closing });
+  const { chainId } = genesis;
+  logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
+  // The chain comes first: its next block does not wait for the data.
+  await openCluster(parts, { inDoubt, node, application, crypto });
+}
+
+async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {
+  const { config, genesis, nodeKey } = setup;
+  const { chainId } = genesis;
+  const { crypto, missing } = await loadCrypto();
+  if (missing !== undefined) {
+    const facts = { missing, instead: crypto.name };
+    logs.module("node").write("warn", "no native build of a signature library", facts);
+  }
+  const { data } = config.paths;
+  const open = async (name: string): Promise<Table> => {
+    const table = await outer.openTable(`${data}/${name}`, { log: logs.module("node") });
+    closing.unshift(() => table.close());
+    return table;
+  };
+  const info = nodeInfoOf(setup, crypto.name);
+  const metrics = createMetrics({
+    namespace: config.instrumentation.namespace,
+    chainId,
+    droppedLogLines: () => logs.droppedLines(),
+  });
+  const isDev = info.other["dev"] === "true";
+  if (isDev) acceptParentControl(links);
+  const wire = await outer.createWire({
+    secretKey: nodeKey.secretKey,
+    chainId,
+    listen: textFromTcpAddress(config.p2p.listen),
+    peers: config.p2p.persistentPeers.map(textFromPeerAddress),
+    log: logs.module("p2p"),
+    limits: { inboundMax: config.p2p.inboundPeersMax },
+    introduction: encodeNodeInfo(info),
+    ...(isDev ? { control: links } : {}),
+  });
+  const proofs = createProofChecker({
+    log: logs.module("node"),
+    childrenMax: Math.ceil(availableParallelism() / 2),
+  });
+  closing.unshift(() => Promise.resolve(proofs.close()));
+  const ports = {
+    ...world,
+    disk: await outer.openDisk(data),
+    chainTable: await open("chain.db"),
+    applicationTable: await open("application.db"),
+    indexTable: await open("index.db"),
+    wire: measuredWire(wire, metrics),
+    log: logs.module("consensus"),
+    metrics,
+    proofs,
+  };
+  return { ports, crypto, metrics, info };
+}
+
+/** Answers with the port. */
+async function openRpc(
+  { setup, logs, closing }: Run,
+  served: Pick<BackendParts, "node" | "application" | "wire" | "info"> & {
+    readonly metrics: MetricsRegistry;
+  },
+): Promise<number> {
+  const { config, genesisText } = setup;
+  const listeners = [`Listener(@${textFromTcpAddress(config.p2p.listen)})`];
+  const backend = createBackend({ ...world, ...served, genesisText, listeners });
+  const { metrics } = served;
+  const log = logs.module("rpc");
+  const listener = { ...world, log, metrics, held: new ClientMemory() };
+  const rpc = createRpcServer({ backend, settings: config.rpc, ...listener });
+  const port = await rpc.start();
+  closing.unshift(() => rpc.stop());
+  const { mempool } = served.node;
+  const ethereum = await openEthereum({
+    ...listener,
+    config,
+    backend,
+    mempool: mempool.pool,
+  });
+  if (ethereum !== undefined) closing.unshift(() => ethereum.stop());
+  return port;
+}
+
+async function openCluster(
+  { setup, outer, logs, logOptions, links, failed, closing }: Run,
+  {
+    inDoubt,
+    ...chainSide
+  }: {
+    readonly inDoubt: InDoubtCount;
+    readonly node: Node;
+    readonly application: Application;
+    readonly crypto: Crypto;
+  },
+): Promise<void> {
+  const isElsewhere = setup.etcd !== undefined;
+  if (setup.config.cluster.listen === undefined && !isElsewhere) return;
+  const { home } = setup.config.paths;
+  const { chainId } = setup.genesis;
+  const { operator } = setup.config.cluster;
+  const log = logs.module("cluster");
+  const desk = { ...world, ...chainSide, home, chainId, operator, log };
+  const chain = isElsewhere ? undefined : openChainGateway(desk);
+  try {
+    const entry = outer.clusterEntry;
+    const cluster = await startCluster({
+      setup,
+      log: logOptions,
+      links,
+      chain,
+      inDoubt,
+      entry,
+      failed,
+    });
+    closing.unshift(() => cluster.stop());
+  } catch (error) {
+    const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";
+    if (!isTaken || !isClusterUntouched(setup.config)) throw error;
+    // Scripts of earlier versions start several nodes on one machine, and name no such port.
+    const facts = { ...error.facts, remedy: "write a free address as cluster.laddr" };
+    logs.module("cluster").write("warn", "no data is served here", facts);
+  }
+}
+
+type Closing = (() => Promise<void>)[];
+
+async function startMetrics(parts: {
+  readonly setup: NodeSetup;
+  readonly metrics: MetricsRegistry;
+  readonly log: Log;
+  readonly closing: Closing;
+}): Promise<void> {
+  const { prometheus, listen } = parts.setup.config.instrumentation;
+  if (!prometheus) return;
+  const server = createMetricsServer({ registry: parts.metrics, listen, log: parts.log });
+  await server.start();
+  parts.closing.unshift(() => server.stop());
+}
+
+function timeoutsOf({ config }: NodeSetup): NodeOptions["timeouts"] {
+  const { consensus } = config;
+  return {
+    proposeMs: consensus.proposeTimeoutMs,
+    proposeDeltaMs: consensus.proposeTimeoutDeltaMs,
+    prevoteMs: consensus.prevoteTimeoutMs,
+    prevoteDeltaMs: consensus.prevoteTimeoutDeltaMs,
+    precommitMs: consensus.precommitTimeoutMs,
+    precommitDeltaMs: consensus.precommitTimeoutDeltaMs,
+    commitMs: consensus.commitTimeoutMs,
+  };
+}
+
+function mempoolLimitsOf({ config }: NodeSetup): NodeOptions["mempool"] {
+  const { mempool } = config;
+  return {
+    txsMax: mempool.txsMax,
+    // What waits is kept decoded; earlier configurations allowed more.
+    poolBytesMax: Math.min(mempool.bytesMax, executionLimits.transactionBytesRemembered),
+    txBytesMax: mempool.txBytesMax,
+    cacheHashesMax: mempool.cacheSize,
+    senderTxsMax: mempool.txsPerSenderMax,
+  };
+}
+
+/** Closes everything in reverse order, once, and ends the process. */
+function stopper(closing: Closing, log: Log): (code: number) => Promise<void> {
+  let stopping = false;
+  return async (code) => {
+    if (stopping) return;
+    stopping = true;
+    systemTimers.after(stopMsMax, () => process.exit(code === 0 ? 1 : code));
+    await closeAll(closing, log);
+    log.write("info", "stopped");
+    process.exit(code);
+  };
+}
+
+async function closeAll(closing: Closing, log: Log): Promise<void> {
+  for (const close of closing) {
+    try {
+      await close();
+    } catch (error) {
+      log.write("error", "something did not close", { err: error });
+    }
+  }
+}

@@ -1,0 +1,58 @@
+/** Says in the log that the chain stands still, and for whom it waits: often a person can help. */
+import { hexFromBytes } from "@pyralog/chain/base";
+import type { RoundState } from "@pyralog/chain/consensus";
+import type { Node } from "#validator/drivers";
+import type { Clock, Facts, Log, ObservedWire, Timers } from "#ports";
+
+const stillMs = 60_000;
+const addressDigitsShown = 12;
+const silentShownMax = 10;
+
+/** Returns the way to end it. */
+export function watchProgress(parts: {
+  readonly node: Pick<Node, "events"> & {
+    readonly consensus: Pick<Node["consensus"], "roundState">;
+  };
+  readonly wire: Pick<ObservedWire, "peers">;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+}): () => void {
+  const { node, wire, clock, timers, log } = parts;
+  let lastMs = clock.monotonicMs();
+  let cancel: (() => void) | undefined;
+  const wait = (delayMs: number): void => {
+    cancel = timers.after(delayMs, () => {
+      const ms = clock.monotonicMs() - lastMs;
+      const state = node.consensus.roundState;
+      const isStill = ms >= stillMs && state !== undefined && state.startTime <= clock.now();
+      if (isStill) {
+        const seconds = Math.round(ms / 1000);
+        const facts = { seconds, peers: wire.peers().length, ...standstill(state) };
+        log.write("warn", "no block for a while", facts);
+      }
+      // Said again each time that it has taken twice as long.
+      wait(isStill ? ms : stillMs);
+    });
+  };
+  const unsubscribe = node.events.subscribe(({ kind }) => {
+    if (kind === "block") lastMs = clock.monotonicMs();
+  });
+  wait(stillMs);
+  return () => {
+    unsubscribe();
+    cancel?.();
+  };
+}
+
+/** Where the height stands, and which validators took no part in its last two rounds. */
+function standstill(state: RoundState): Facts {
+  const { height, round, validators } = state;
+  const recent = state.rounds.filter((each) => each >= round - 1 && each <= round);
+  const hasVoted = (index: number): boolean =>
+    recent.some((each) => state.votesOf(each, "prevote")?.has(index) === true);
+  const silent = validators.validators
+    .filter((_, index) => !hasVoted(index))
+    .map(({ address }) => hexFromBytes(address).slice(0, addressDigitsShown).toUpperCase());
+  return { height, round, silent: silent.slice(0, silentShownMax) };
+}

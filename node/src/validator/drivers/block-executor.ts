@@ -1,0 +1,222 @@
+/**
+ * The one place where a height is applied: block and commit are stored, the application finalizes,
+ * answer and chain state are stored, the application's batch is written, then everybody is told
+ * (ARCHITECTURE.md, "What is synced before what"). Whatever throws on the way stops the node; the
+ * next start repairs from where the disk stands.
+ */
+import type { Application, FinalizeBlockResponse } from "@pyralog/chain/abci";
+import { equalBytes, type Result } from "@pyralog/chain/base";
+import type { Effect } from "@pyralog/chain/consensus";
+import type { Crypto } from "@pyralog/chain/crypto";
+import {
+  encodeChainState,
+  finalizeRequestOf,
+  nextChainState,
+  processRequestOf,
+  replicaError,
+  validateBlock,
+  type ChainState,
+  type ReplicaError,
+} from "@pyralog/chain/replica";
+import {
+  blockIdKey,
+  createHeight,
+  type Block,
+  type BlockId,
+  type Commit,
+  type Evidence,
+  type Height,
+  type Vote,
+} from "@pyralog/chain/types";
+import type { Clock, Log, Metrics, ProofChecker, Table, Timers } from "#ports";
+import type { BlockStore, StateStore } from "#validator/stores";
+import type { EvidenceDriver } from "./evidence-driver.ts";
+import type { CommittedBlock } from "./events.ts";
+import { ProofDriver } from "./proof-driver.ts";
+
+type DecidedBlock = Extract<Effect, { kind: "decided" }>;
+
+interface Named {
+  readonly block: Block;
+  readonly blockId: BlockId;
+}
+
+export interface ExecutorWorld {
+  readonly application: Application;
+  readonly blockStore: BlockStore;
+  readonly stateStore: StateStore;
+  readonly applicationTable: Table;
+  readonly evidence: EvidenceDriver;
+  readonly crypto: Crypto;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly metrics: Metrics;
+  /** Nobody where no block holds proofs. */
+  readonly proofs?: ProofChecker | undefined;
+  /** The block is committed and durable; the pool, the index and subscribers follow. */
+  readonly committed: (block: CommittedBlock) => Promise<void>;
+}
+
+export class BlockExecutor {
+  readonly #world: ExecutorWorld;
+  readonly #proofs: ProofDriver;
+  #state: ChainState;
+  #lastSeenCommit: Commit | undefined;
+  /** The block of this height that was found valid last. */
+  #valid: string | undefined;
+
+  constructor(
+    world: ExecutorWorld,
+    at: { readonly state: ChainState; readonly lastSeenCommit: Commit | undefined },
+  ) {
+    this.#world = world;
+    this.#proofs = new ProofDriver(world);
+    this.#state = at.state;
+    this.#lastSeenCommit = at.lastSeenCommit;
+  }
+
+  get state(): ChainState {
+    return this.#state;
+  }
+
+  /** The commit by which the last block was seen decided; none before the first block. */
+  get lastSeenCommit(): Commit | undefined {
+    return this.#lastSeenCommit;
+  }
+
+  /** valid(v): the block may come next, and the application takes it. */
+  async accepts(named: Named): Promise<boolean> {
+    const { application, log, metrics } = this.#world;
+    const verdict = await this.#validate(named);
+    if (verdict.kind === "refused") {
+      const { code, facts } = verdict.error;
+      log.write("warn", "a proposed block is not valid", { code, ...facts });
+      return false;
+    }
+    const request = processRequestOf(this.#state, named);
+    const accepted = await this.#proofs.run(() => application.processProposal(request));
+    const status = accepted ? "accepted" : "rejected";
+    metrics.count("consensus_proposal_receive_count", { value: 1, labels: { status } });
+    if (!accepted) log.write("warn", "the application refuses a proposed block");
+    return accepted;
+  }
+
+  async #validate({ block, blockId }: Named): Promise<Result<Block, ReplicaError>> {
+    const { crypto, evidence } = this.#world;
+    await evidence.prepare(block.evidence, this.#state.consensusParams.evidence.maxBytes);
+    const judges = { crypto, evidence: (pieces: readonly Evidence[]) => evidence.check(pieces) };
+    const verdict = validateBlock(this.#state, { block, judges });
+    if (verdict.kind === "ok") this.#valid = blockIdKey(blockId);
+    return verdict;
+  }
+
+  extension({
+    blockId,
+    height,
+  }: {
+    readonly blockId: BlockId;
+    readonly height: Height;
+  }): Uint8Array {
+    return this.#world.application.extendVote({ hash: blockId.hash, height });
+  }
+
+  acceptsExtension({ blockId, height, validatorAddress, extension }: Vote): boolean {
+    if (blockId.kind === "nil") return extension.length === 0;
+    const { hash } = blockId;
+    const { application } = this.#world;
+    return application.verifyVoteExtension({ hash, height, validatorAddress, extension });
+  }
+
+  /**
+   * Block and commit, durable, before anything follows from them. One that was not proposed here
+   * but came decided out of a peer's store is validated first.
+   */
+  async save({ block, blockId, parts, commit }: DecidedBlock): Promise<void> {
+    if (this.#valid !== blockIdKey(blockId)) agreed(await this.#validate({ block, blockId }));
+    await this.#world.blockStore.saveBlock({ block, blockId, parts, seenCommit: commit });
+    const value = parts.reduce((sum, { bytes }) => sum + bytes.length, 0);
+    this.#world.metrics.set("consensus_block_size_bytes", { value });
+  }
+
+  /** Finalizes a stored block, from consensus or after a crash. */
+  async apply(decided: Named & { readonly commit: Commit }): Promise<void> {
+    const { block, blockId, commit } = decided;
+    const { application, stateStore, metrics } = this.#world;
+    const started = this.#world.clock.monotonicMs();
+    const response = await this.#finalize(decided);
+    for (const { where, error } of response.loud ?? []) {
+      // Rolled back and paid for like any failure, and yet a mistake of ours.
+      this.#world.log.write("error", "a handler failed", { where, err: error });
+    }
+    const state = agreed(nextChainState(this.#state, { block, blockId, response }));
+    const evidence = this.#world.evidence.committed(block, {
+      validators: this.#state.validators,
+      params: state.consensusParams.evidence,
+    });
+    const update = stateUpdateOf(state, { height: block.header.height, response });
+    await stateStore.save({ ...update, evidence });
+    await this.#commitApplication();
+    this.#state = state;
+    this.#lastSeenCommit = commit;
+    application.committed();
+    const elapsedMs = this.#world.clock.monotonicMs() - started;
+    metrics.observe("state_block_processing_time", { value: elapsedMs });
+    const { height } = block.header;
+    await this.#world.committed({ height, block, blockId, commit, response, state });
+  }
+
+  /** Brings the application alone past a block that the chain state covers already. */
+  async replay(named: Named, at: Pick<ChainState, "lastValidators" | "appHash">): Promise<void> {
+    const request = finalizeRequestOf(at, named);
+    const { application } = this.#world;
+    const response = await this.#proofs.run(() => application.finalizeBlock(request));
+    if (!equalBytes(response.appHash, at.appHash)) {
+      throw replicaError("APP_HASH_MISMATCH", { height: named.block.header.height });
+    }
+    await this.#commitApplication();
+    application.committed();
+  }
+
+  #finalize(named: Named): Promise<FinalizeBlockResponse> {
+    const request = finalizeRequestOf(this.#state, named);
+    return this.#proofs.run(() => this.#world.application.finalizeBlock(request));
+  }
+
+  async #commitApplication(): Promise<void> {
+    const { application, applicationTable } = this.#world;
+    await applicationTable.write(application.commit().batch);
+  }
+}
+
+/** What two thirds decided cannot be refused any more: the node stops, for people to look. */
+function agreed<Value>(verdict: Result<Value, Error>): Value {
+  if (verdict.kind === "refused") throw verdict.error;
+  return verdict.value;
+}
+
+/** What the state store writes after a height: the sets and parameters that became known. */
+function stateUpdateOf(
+  state: ChainState,
+  finalized: { readonly height: Height; readonly response: FinalizeBlockResponse },
+): Parameters<StateStore["save"]>[0] {
+  const { height, response } = finalized;
+  return {
+    state: encodeChainState(state),
+    validators: [
+      {
+        height: createHeight(height + 2n),
+        value: state.nextValidators,
+        changed: state.lastHeightValidatorsChanged,
+      },
+    ],
+    params: [
+      {
+        height: createHeight(height + 1n),
+        value: state.consensusParams,
+        changed: state.lastHeightParamsChanged,
+      },
+    ],
+    results: { height, value: response },
+  };
+}

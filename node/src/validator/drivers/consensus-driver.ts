@@ -1,0 +1,296 @@
+/**
+ * Carries out what the consensus engine asks for, one input after the other and one effect after
+ * the other: what has to be on disk before a vote is on disk before the vote. Answers go in before
+ * everything that waits.
+ */
+import {
+  decodeWalEntry,
+  encodeWalEntry,
+  type Effect,
+  type Input,
+  type InputBody,
+  type RoundState,
+  type Tendermint,
+} from "@pyralog/chain/consensus";
+import { nextHeight } from "@pyralog/chain/replica";
+import { createHeight, createTime, nil, type Height, type Vote } from "@pyralog/chain/types";
+import type { Clock, Log, Metrics, PeerId, Timers } from "#ports";
+import type { Wal } from "#validator/stores";
+import { countWasted } from "./count-wasted.ts";
+import { driverLimits } from "./limits.ts";
+import { Mailbox } from "./mailbox.ts";
+import type { Proposer } from "./proposer.ts";
+import type { BlockExecutor } from "./block-executor.ts";
+import { PeerInputs, type PeerInput } from "./peer-inputs.ts";
+import type { Signer } from "#validator/signer";
+import { whyIgnored } from "./why-ignored.ts";
+
+/** Who listens to the engine: gossip, evidence, subscribers. */
+export interface ConsensusListener {
+  /** The engine takes a decided block for this height from now on. */
+  heightStarted(height: Height): void;
+  /** What gossip and subscribers follow; `roundState` is as it is after the step. */
+  followed(effect: Followed): void;
+  /** The wait is over; `roundState` is as it was before the engine hears of it. */
+  timedOut(timeout: Timeout): void;
+  equivocated(pair: { readonly voteA: Vote; readonly voteB: Vote }): void;
+  punish(peer: PeerId, reason: string): void;
+}
+
+type DecidedBlock = Extract<Effect, { kind: "decided" }>;
+export type Followed = Extract<Effect, { kind: "gained" | "step-changed" | "decided" }>;
+type Timeout = Extract<InputBody, { kind: "timeout" }>;
+type ScheduleTimeout = Extract<Effect, { kind: "schedule-timeout" }>;
+/** What needs no disk: done at once. */
+const toldKinds = [
+  "extend-vote",
+  "check-extension",
+  "schedule-timeout",
+  "gained",
+  "step-changed",
+  "equivocation",
+  "punish",
+] as const;
+type Told = Extract<Effect, { kind: (typeof toldKinds)[number] }>;
+
+const { consensusInputsMax, sliceMs } = driverLimits;
+
+export class ConsensusDriver {
+  readonly #engine: Tendermint;
+  readonly #wal: Wal;
+  readonly #signer: Signer;
+  readonly #proposer: Proposer;
+  readonly #executor: BlockExecutor;
+  readonly #clock: Clock;
+  readonly #timers: Timers;
+  readonly #log: Log;
+  readonly #metrics: Metrics;
+  readonly #listener: ConsensusListener;
+  readonly #mailbox: Mailbox<InputBody>;
+  readonly #peerInputs = new PeerInputs();
+  readonly #cancels = new Set<() => void>();
+  /** Who validates alone, and waits less than a block's work takes, is never idle. */
+  readonly #underWay = Promise.withResolvers<void>();
+  #decisions = 0;
+  #started = false;
+  #turnMs = 0;
+
+  constructor(options: {
+    readonly engine: Tendermint;
+    readonly wal: Wal;
+    readonly signer: Signer;
+    readonly proposer: Proposer;
+    readonly executor: BlockExecutor;
+    readonly clock: Clock;
+    readonly timers: Timers;
+    readonly log: Log;
+    readonly metrics: Metrics;
+    readonly listener: ConsensusListener;
+    readonly failed: (error: unknown) => void;
+  }) {
+    this.#engine = options.engine;
+    this.#wal = options.wal;
+    this.#signer = options.signer;
+    this.#proposer = options.proposer;
+    this.#executor = options.executor;
+    this.#clock = options.clock;
+    this.#timers = options.timers;
+    this.#log = options.log;
+    this.#metrics = options.metrics;
+    this.#listener = options.listener;
+    this.#mailbox = new Mailbox({
+      handle: (input) => this.#handle(input),
+      failed: options.failed,
+      inputsMax: consensusInputsMax,
+    });
+  }
+
+  /** None before the first height is begun. */
+  get roundState(): RoundState | undefined {
+    return this.#started ? this.#engine.roundState() : undefined;
+  }
+
+  /** Inputs that wait for their turn. */
+  get waiting(): number {
+    return this.#mailbox.size;
+  }
+
+  /** Begins the height after the executor's state, with what the WAL holds of it. */
+  async start(): Promise<void> {
+    const start = this.#startHeight(true);
+    this.#mailbox.post(start);
+    for (const entry of await this.#recorded(start.height)) this.#mailbox.post(entry);
+    this.#mailbox.post({ kind: "replay-ended" });
+    await Promise.race([this.#mailbox.idle(), this.#underWay.promise]);
+  }
+
+  /** False when too much waits: the peer will send it again. */
+  receive(input: PeerInput): boolean {
+    if (!this.#peerInputs.admits(input)) {
+      this.#logDropped(input, () => "its peer lied, or has too much waiting");
+      return false;
+    }
+    if (this.#mailbox.offer(input)) return true;
+    this.#peerInputs.taken(input);
+    this.#logDropped(input, () => "too much waits here");
+    return false;
+  }
+
+  /** A new connection: what was held against the peer ended with the last one. */
+  peerConnected(peer: PeerId): void {
+    this.#peerInputs.connected(peer);
+  }
+
+  async stop(): Promise<void> {
+    for (const cancel of this.#cancels) cancel();
+    await this.#mailbox.close();
+  }
+
+  /** What the WAL holds of the height; its marker is set where a crash came before it. */
+  async #recorded(height: Height): Promise<readonly InputBody[]> {
+    const before = createHeight(height - 1n);
+    const inputs: InputBody[] = [];
+    if (this.#wal.endHeight !== before) await this.#wal.endOf(before);
+    for await (const entry of this.#wal.replay(before)) {
+      inputs.push({ kind: "recorded", entry: decodeWalEntry(entry) });
+    }
+    return inputs;
+  }
+
+  async #handle(body: InputBody): Promise<void> {
+    if ("from" in body && !(await this.#isWorthATurn(body))) return;
+    if (body.kind === "timeout") this.#listener.timedOut(body);
+    if ("from" in body) {
+      countWasted(this.#metrics, { input: body, state: this.#engine.roundState() });
+    }
+    const input: Input = { ...body, now: createTime(this.#clock.now()) };
+    const answers: InputBody[] = [];
+    const effects = this.#engine.step(input);
+    this.#started = true;
+    if (effects.length === 0) {
+      this.#logDropped(body, (vote) => whyIgnored(vote, this.#engine.roundState()));
+    }
+    for (const effect of effects) {
+      const answer = await this.#perform(effect);
+      if (answer !== undefined) answers.push(answer);
+    }
+    this.#mailbox.postFirst(answers);
+    if (body.kind === "start-height") this.#listener.heightStarted(body.height);
+  }
+
+  /** Of what peers send, votes alone: a vote too few is what a round fails by. */
+  #logDropped(input: InputBody, why: (vote: Vote) => string): void {
+    if (input.kind !== "vote") return;
+    const { from, vote } = input;
+    this.#log.write("debug", "vote dropped", () => {
+      const { height, round, type, validatorIndex: validator } = vote;
+      return { height, round, type, validator, from, why: why(vote) };
+    });
+  }
+
+  /** Answers go on at once; behind a flood of peers' messages the loop still turns. */
+  async #isWorthATurn(input: PeerInput): Promise<boolean> {
+    if (!this.#peerInputs.taken(input)) return false;
+    if (this.#mailbox.size === 0) return true;
+    if (this.#clock.monotonicMs() - this.#turnMs < sliceMs) return true;
+    await this.#timers.pause();
+    this.#turnMs = this.#clock.monotonicMs();
+    return true;
+  }
+
+  async #perform(effect: Effect): Promise<InputBody | undefined> {
+    if (isTold(effect)) return this.#tell(effect);
+    switch (effect.kind) {
+      case "append-wal":
+        this.#wal.append(encodeWalEntry(effect.entry));
+        return undefined;
+      case "sync-wal":
+        await this.#wal.sync();
+        return undefined;
+      case "sign":
+        return this.#signer.sign(effect.request);
+      case "build-block":
+        return this.#proposer.build(effect);
+      case "check-block":
+        return {
+          kind: "block-checked",
+          height: effect.height,
+          blockId: effect.blockId,
+          accepted: await this.#executor.accepts(effect),
+        };
+      case "decided":
+        await this.#decided(effect);
+        return this.#startHeight(false);
+    }
+  }
+
+  /** Block and commit first, then the marker, then everything that follows from the block. */
+  async #decided(decided: DecidedBlock): Promise<void> {
+    this.#listener.followed(decided);
+    for (const cancel of this.#cancels) cancel();
+    this.#cancels.clear();
+    await this.#executor.save(decided);
+    await this.#wal.endOf(decided.height);
+    await this.#executor.apply(decided);
+    await this.#wal.prune(decided.height);
+    this.#decisions++;
+    if (this.#decisions === 2) this.#underWay.resolve();
+  }
+
+  #startHeight(replay: boolean): Extract<InputBody, { kind: "start-height" }> {
+    const { state, lastSeenCommit } = this.#executor;
+    const { lastValidators, lastBlockTime, validators, consensusParams } = state;
+    const previous =
+      lastValidators === undefined || lastSeenCommit === undefined
+        ? nil
+        : ({ kind: "previous", validators: lastValidators, commit: lastSeenCommit } as const);
+    return {
+      kind: "start-height",
+      height: nextHeight(state),
+      validators,
+      params: consensusParams,
+      previous,
+      // Before the first block, the state bears the time of genesis.
+      ...(previous.kind === "nil" ? { notBefore: lastBlockTime } : {}),
+      record: this.#signer.record,
+      replay,
+    };
+  }
+
+  #tell(effect: Told): InputBody | undefined {
+    switch (effect.kind) {
+      case "extend-vote":
+        return { ...effect, kind: "vote-extended", extension: this.#executor.extension(effect) };
+      case "check-extension": {
+        const accepted = this.#executor.acceptsExtension(effect.vote);
+        return { kind: "extension-checked", vote: effect.vote, accepted };
+      }
+      case "schedule-timeout":
+        this.#schedule(effect);
+        return undefined;
+      case "gained":
+      case "step-changed":
+        this.#listener.followed(effect);
+        return undefined;
+      case "equivocation":
+        this.#listener.equivocated(effect);
+        return undefined;
+      case "punish":
+        this.#peerInputs.punished(effect.from);
+        this.#listener.punish(effect.from, effect.reason);
+        return undefined;
+    }
+  }
+
+  #schedule({ height, round, step, durationMs }: ScheduleTimeout): void {
+    const cancel = this.#timers.after(durationMs, () => {
+      this.#cancels.delete(cancel);
+      this.#mailbox.post({ kind: "timeout", height, round, step });
+    });
+    this.#cancels.add(cancel);
+  }
+}
+
+function isTold(effect: Effect): effect is Told {
+  return toldKinds.some((kind) => kind === effect.kind);
+}

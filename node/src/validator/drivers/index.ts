@@ -1,0 +1,13 @@
+/**
+ * The chain, running. A driver takes one effect, carries it out through a port and reports the
+ * result; a decision found here belongs in a machine. The simulator runs drivers unchanged.
+ */
+export type { CommittedBlock, NodeEvent } from "./events.ts";
+export { driverLimits } from "./limits.ts";
+export { loadBlockTime, loadState } from "./load-state.ts";
+export { Mailbox } from "./mailbox.ts";
+export type { Node, NodeOptions, NodePorts } from "./node.ts";
+export { openHistory, type History } from "./open-history.ts";
+export { openNode, signRecordPath } from "./open-node.ts";
+export { runSliced } from "./sliced.ts";
+export { takingTurns } from "./taking-turns.ts";

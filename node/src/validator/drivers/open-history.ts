@@ -1,0 +1,32 @@
+import { defined } from "@pyralog/chain/base";
+import { createHeight, type Height, type Time, type Validator } from "@pyralog/chain/types";
+import type { Table } from "#ports";
+import { BlockStore } from "#validator/stores";
+import { openStateStore } from "./load-state.ts";
+
+/** What a node that does not run still knows of its heights, beside the application's state. */
+export interface History {
+  /** The first height whose block is there; zero where there is none. */
+  readonly base: Height;
+  /** The block's time, and who votes once all that it changed has taken effect. */
+  after(
+    height: Height,
+  ): Promise<{ readonly time: Time; readonly validators: readonly Validator[] }>;
+}
+
+export async function openHistory(chainTable: Table): Promise<History> {
+  const blocks = await BlockStore.open(chainTable, blocksPrefix);
+  const states = await openStateStore(chainTable);
+  return {
+    base: blocks.base,
+    async after(height) {
+      const meta = defined(await blocks.loadMeta(height), "a height from the base on has a block");
+      const set = await states.loadValidators(createHeight(height + 2n));
+      const { validators } = defined(set, "a height that was decided names the next validators");
+      return { time: meta.header.time, validators };
+    },
+  };
+}
+
+/** Where blocks lie in the chain's table. */
+export const blocksPrefix = "block/";

@@ -1,0 +1,146 @@
+/** Opens a node's stores, repairs what a crash left, and joins the node over them. */
+import { bytesFromText, concatBytes } from "@pyralog/chain/base";
+import { sha256 } from "@pyralog/chain/crypto";
+import { EvidencePool } from "@pyralog/chain/evidence";
+import { Mempool, type BlockLimits } from "@pyralog/chain/mempool";
+import { decodeChainState, type ChainState } from "@pyralog/chain/replica";
+import {
+  blockBytesLimit,
+  createHeight,
+  maxDataBytes,
+  type ConsensusParams,
+  type GenesisDocument,
+  type Height,
+} from "@pyralog/chain/types";
+import { BlockStore, EventIndex, Wal } from "#validator/stores";
+import { SignStore } from "#validator/signer";
+import { EvidenceDriver, PastBlocks } from "./evidence-driver.ts";
+import { NodeEvents, type CommittedBlock } from "./events.ts";
+import { openStateStore } from "./load-state.ts";
+import { MempoolDriver } from "./mempool-driver.ts";
+import { dropper, Node, type NodeOptions, type Stores } from "./node.ts";
+import { blocksPrefix } from "./open-history.ts";
+import { prune } from "./prune.ts";
+import { recover } from "./recover.ts";
+import { takingTurns } from "./taking-turns.ts";
+
+/** Where the sign record lies on the node's disk; `pyralogd init` makes it with the key. */
+export const signRecordPath = "sign-record";
+const walDirectory = "wal";
+
+/** Opens the stores and repairs what a crash left; nothing runs yet. */
+export async function openNode(options: NodeOptions): Promise<Node> {
+  const { ports, genesis, application, crypto } = options;
+  const stores = await openStores(options);
+  const { cutBytes } = stores.wal;
+  if (cutBytes > 0) ports.log.write("warn", "cut a torn end off the consensus log", { cutBytes });
+  const stored = await stores.stateStore.loadState();
+  const saved = stored === undefined ? undefined : decodeChainState(stored);
+  await repairIndex(stores, saved?.lastBlockHeight ?? createHeight(0n));
+  const events = new NodeEvents();
+  const evidence = await openEvidence({ options, stores, saved });
+  const height = saved?.lastBlockHeight ?? createHeight(0n);
+  const mempool = new MempoolDriver({
+    ...ports,
+    height,
+    application,
+    pool: new Mempool({
+      limits: options.mempool,
+      block: blockLimits(saved?.consensusParams ?? genesis.consensusParams, genesis),
+      height,
+    }),
+    drop: dropper(ports),
+    failed: options.failed,
+  });
+  const world = { ...ports, ...stores, application, crypto, evidence };
+  const committed = follower({ options, stores, events, mempool });
+  const executor = await recover({ ...world, committed }, { genesis, saved });
+  return new Node({ options, stores, events, mempool, evidence, executor });
+}
+
+async function openStores(options: NodeOptions): Promise<Stores> {
+  const { ports, secretKey, walSegmentBytes } = options;
+  const { disk, chainTable, indexTable, timers } = ports;
+  const blocks = await BlockStore.open(chainTable, blocksPrefix);
+  const states = await openStateStore(chainTable);
+  const segments = walSegmentBytes === undefined ? {} : { segmentBytes: walSegmentBytes };
+  // A sequence is used up with the transaction, so nothing succeeds twice.
+  const indexed = { blocks, states, succeedsOnce: true, timers, turns: takingTurns(timers) };
+  // Whoever knew it could make values that the index takes for one another.
+  const secret = sha256(concatBytes([bytesFromText("event index"), secretKey])).slice(0, 8);
+  return {
+    blockStore: blocks,
+    stateStore: states,
+    index: await EventIndex.open({ table: indexTable, prefix: "", secret, ...indexed }),
+    wal: await Wal.open({ disk, directory: walDirectory, ...segments }),
+    signStore: await SignStore.open({ disk, path: signRecordPath }),
+  };
+}
+
+/** The index follows the state store: what a crash kept from it is indexed from the blocks. */
+async function repairIndex({ index, blockStore }: Stores, to: Height): Promise<void> {
+  const from = index.height === 0n ? blockStore.base : createHeight(index.height + 1n);
+  for (let height = from; height !== 0n && height <= to; height = createHeight(height + 1n)) {
+    const block = await blockStore.loadBlock(height);
+    if (block !== undefined) await index.indexBlock({ height, txs: block.txs });
+  }
+}
+
+async function openEvidence(parts: {
+  readonly options: NodeOptions;
+  readonly stores: Stores;
+  readonly saved: ChainState | undefined;
+}): Promise<EvidenceDriver> {
+  const { options, stores, saved } = parts;
+  const { genesis, crypto } = options;
+  const past = new PastBlocks(stores);
+  if (saved !== undefined) await past.loadRecent(saved.lastBlockHeight);
+  const records: (readonly [Uint8Array, Uint8Array])[] = [];
+  for await (const record of stores.stateStore.loadEvidence()) records.push(record);
+  const pool = new EvidencePool({
+    chainId: genesis.chainId,
+    crypto,
+    past: (height) => past.get(height),
+    position: {
+      height: saved?.lastBlockHeight ?? createHeight(0n),
+      time: saved?.lastBlockTime ?? genesis.genesisTime,
+      params: (saved?.consensusParams ?? genesis.consensusParams).evidence,
+    },
+    records,
+  });
+  return new EvidenceDriver({ pool, past });
+}
+
+function blockLimits(params: ConsensusParams, { validators }: GenesisDocument): BlockLimits {
+  const txBytesMax = maxDataBytes({
+    maxBytes: blockBytesLimit(params.block.maxBytes),
+    evidenceBytes: 0n,
+    validatorCount: validators.length,
+  });
+  return { txBytesMax: Number(txBytesMax), gasMax: params.block.maxGas };
+}
+
+/** What follows a committed block: the pool at once, then the index, then whoever listens. */
+function follower(parts: {
+  readonly options: NodeOptions;
+  readonly stores: Stores;
+  readonly events: NodeEvents;
+  readonly mempool: MempoolDriver;
+}): (committed: CommittedBlock) => Promise<void> {
+  const { options, stores, events, mempool } = parts;
+  return async (committed) => {
+    const { height, block, response, state } = committed;
+    mempool.step({
+      kind: "block-committed",
+      height,
+      txs: block.txs,
+      codes: response.txResults.map((result) => result.code),
+      block: blockLimits(state.consensusParams, options.genesis),
+    });
+    await stores.index.indexBlock({ height, txs: block.txs });
+    events.publish({ kind: "block", ...committed });
+    const { evidence } = state.consensusParams;
+    const { time } = block.header;
+    await prune(stores, { height, time, evidence, kept: options.blocksKept });
+  };
+}

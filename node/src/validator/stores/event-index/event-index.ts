@@ -1,0 +1,318 @@
+/**
+ * The index of decided transactions and blocks by hash and by event. It has places alone: blocks
+ * and results are read from their stores. Each height is one batch. Where values stand is written
+ * for many heights together; until then it is in memory, and read from the results after a start.
+ */
+import {
+  assert,
+  bytesFromHex,
+  bytesFromLatin1,
+  bytesFromText,
+  equalBytes,
+  latin1FromBytes,
+} from "@pyralog/chain/base";
+import type { Query } from "@pyralog/chain/query";
+import { createHeight, txHash, txKeys, type Height, type TxResult } from "@pyralog/chain/types";
+import type { Table, TableWrite, Timers } from "#ports";
+import type { BlockStore } from "../block-store.ts";
+import { bytesKey, numberAt, numberKey, RecordTable, storageLimits } from "#storage";
+import type { StateStore } from "../state-store.ts";
+import { EventTables } from "./event-tables.ts";
+import { FewAtOnce } from "./few-at-once.ts";
+import { Fingerprinter } from "./fingerprint.ts";
+import { FoundPlaces } from "./found-places.ts";
+import { HeightRuns } from "./height-runs.ts";
+import { KeyIds } from "./key-ids.ts";
+import { Pacer } from "./pacer.ts";
+import { planQuery, type HeightBounds, type Plan } from "./plan.ts";
+import { RunStore } from "./run-store.ts";
+import { search, type SearchSpace } from "./search.ts";
+import { SeenBefore } from "./seen-before.ts";
+import { decodePlace, encodePlace, MovedPlaces, type TxPlace } from "./tx-places.ts";
+import { blockValuesAt, blockValuesOf, txValuesAt, txValuesOf } from "./values-at.ts";
+
+export interface IndexedTx extends TxPlace {
+  readonly tx: Uint8Array;
+  readonly result: TxResult;
+}
+
+export interface IndexedBlock {
+  readonly height: Height;
+  readonly txs: readonly Uint8Array[];
+}
+
+/** By height, then by number within the block. */
+export interface EventSearch {
+  readonly query: Query;
+  readonly order: "ascending" | "descending";
+  readonly skip: number;
+  readonly limit: number;
+}
+
+/** The total counts all hits, also where the page is empty. */
+export interface EventPage<Hit> {
+  readonly total: number;
+  readonly hits: readonly Hit[];
+}
+
+const boundsKey = numberKey("N");
+const secretRecordKey = numberKey("S");
+const hitsPerTurn = 32;
+/** One that finds all of five million transactions holds 120 MB meanwhile. */
+const searchesAtOnce = 2;
+const hashKey = "tx.hash";
+const txHeightKey = "tx.height";
+const blockHeightKey = "block.height";
+const reserved: ReadonlySet<string> = new Set([hashKey, txHeightKey, blockHeightKey]);
+
+interface IndexParts {
+  readonly records: RecordTable;
+  readonly timers: Pick<Timers, "pause">;
+  readonly turns: Pick<Timers, "pause">;
+  readonly blocks: BlockStore;
+  readonly states: StateStore;
+  readonly secret: Uint8Array;
+  readonly prints: Fingerprinter;
+  readonly keyIds: KeyIds;
+  readonly runs: RunStore;
+  readonly moved: MovedPlaces;
+  readonly seen: SeenBefore;
+  readonly base: number;
+  readonly height: number;
+}
+
+export class EventIndex {
+  readonly #parts: IndexParts;
+  readonly #searches = new FewAtOnce(searchesAtOnce);
+  readonly #heightRuns: HeightRuns;
+  readonly #txTables: EventTables;
+  readonly #blockTables: EventTables;
+  #base: number;
+  #height: number;
+
+  /** The states have a height's results before it is indexed; nothing is told below the base. */
+  static async open(options: {
+    readonly table: Table;
+    readonly prefix: string;
+    readonly timers: Pick<Timers, "pause">;
+    /** For searches: of those that pause, one at a time may go on. */
+    readonly turns: Pick<Timers, "pause">;
+    readonly blocks: BlockStore;
+    readonly states: StateStore;
+    /** Eight bytes that nobody else knows; the first ones are kept. */
+    readonly secret: Uint8Array;
+    /** The application lets no transaction succeed twice; saves a lookup for each. */
+    readonly succeedsOnce?: boolean;
+    /** So many runs of values are written together; fewer in tests. */
+    readonly runsPerSpan?: number;
+  }): Promise<EventIndex> {
+    const { timers, turns, blocks, states } = options;
+    const records = new RecordTable(options.table, bytesFromText(options.prefix));
+    const stored = await records.load(boundsKey);
+    const bounds = stored === undefined ? [0n, 0n] : [numberAt(stored, 0), numberAt(stored, 8)];
+    const secret = (await records.load(secretRecordKey)) ?? options.secret;
+    const index = new EventIndex({
+      records,
+      timers,
+      turns,
+      blocks,
+      states,
+      secret,
+      prints: new Fingerprinter(secret),
+      keyIds: await KeyIds.open(records),
+      runs: await RunStore.open(records, options),
+      moved: await MovedPlaces.open(records),
+      seen: await SeenBefore.open(records, options.succeedsOnce ?? false),
+      base: Number(bounds[0]),
+      height: Number(bounds[1]),
+    });
+    await index.#remember();
+    return index;
+  }
+
+  private constructor(parts: IndexParts) {
+    this.#parts = parts;
+    this.#base = parts.base;
+    this.#height = parts.height;
+    this.#heightRuns = new HeightRuns({ ...parts, reserved });
+    this.#txTables = new EventTables({ ...parts, of: "tx" });
+    this.#blockTables = new EventTables({ ...parts, of: "block" });
+  }
+
+  /** Where values stand in the last heights is not in the table: it is read from the results. */
+  async #remember(): Promise<void> {
+    const { runs } = this.#parts;
+    const first = Math.max(runs.nextUnsealed, this.#base, Number(this.#parts.blocks.base));
+    for (let height = first; height > 0 && height <= this.#height; height++) {
+      await this.#heightRuns.add(height);
+    }
+  }
+
+  /** The last height that is indexed whole; zero where there is none. */
+  get height(): Height {
+    return createHeight(BigInt(this.#height));
+  }
+
+  /** Durable before it resolves. Heights come one after the other; one that is there stays. */
+  async indexBlock(block: IndexedBlock): Promise<void> {
+    const keys = txKeys(block.txs);
+    const height = Number(block.height);
+    if (this.#height > 0 && height <= this.#height) return;
+    assert(this.#height === 0 || height === this.#height + 1, "no height is left out of the index");
+    const { records, keyIds, runs, timers } = this.#parts;
+    const base = this.#base === 0 ? height : this.#base;
+    const failed = await this.#heightRuns.add(height);
+    const isFull = runs.isFull(height);
+    const batch = [records.put(numberKey("H", height), numberKey("", keys.length))];
+    for (const [index, key] of keys.entries()) {
+      const place = { height: block.height, index };
+      this.#putPlace(batch, { place, key, isOk: !failed.has(index) });
+      if ((index + 1) % storageLimits.writesPerTurn === 0) await timers.pause();
+    }
+    batch.push(...keyIds.takeWrites());
+    for (const write of isFull ? runs.sealWrites(height) : []) {
+      batch.push(write);
+      if (batch.length % storageLimits.writesPerTurn === 0) await timers.pause();
+    }
+    if (this.#height === 0) batch.push(records.put(secretRecordKey, this.#parts.secret));
+    batch.push(records.put(boundsKey, numberKey("", base, height)));
+    await records.write(batch);
+    if (isFull) runs.sealed(height);
+    this.#base = base;
+    this.#height = height;
+  }
+
+  /** No generator: there is one of these for each transaction. */
+  #putPlace(
+    batch: TableWrite[],
+    tx: { readonly place: TxPlace; readonly key: string; readonly isOk: boolean },
+  ): void {
+    const { records, moved, seen } = this.#parts;
+    const { place, key, isOk } = tx;
+    const recordKey = hashRecordKey(key);
+    const before = seen.mayContain(key, isOk) ? records.loadSync(recordKey) : undefined;
+    batch.push(records.put(recordKey, encodePlace(place)));
+    if (before !== undefined) batch.push(...moved.move(decodePlace(before), place));
+    if (!isOk) batch.push(...seen.failed(key));
+  }
+
+  /** The transaction where it came last, if it came at all and is still stored. */
+  tx(hash: Uint8Array): IndexedTx | undefined {
+    const stored = this.#parts.records.loadSync(hashRecordKey(latin1FromBytes(hash)));
+    if (stored === undefined) return undefined;
+    const place = decodePlace(stored);
+    const found = place.height > this.#height ? undefined : this.#txAt(place);
+    return found !== undefined && equalBytes(txHash(found.tx), hash) ? found : undefined;
+  }
+
+  #txAt({ height, index }: TxPlace): IndexedTx | undefined {
+    const { blocks, states } = this.#parts;
+    const tx = blocks.loadTx(height, index);
+    const result = states.loadTxResult(height, index);
+    return tx === undefined || result === undefined ? undefined : { height, index, tx, result };
+  }
+
+  /** A query that names a hash looks at nothing else, as CometBFT's does. */
+  async searchTxs(wanted: EventSearch): Promise<EventPage<IndexedTx>> {
+    const named = wanted.query.conditions.find(({ key }) => key === hashKey);
+    if (named !== undefined) {
+      return pageOfHash(
+        wanted,
+        this.#txOfHash(named.operand.kind === "none" ? "" : named.operand.text),
+      );
+    }
+    return this.#searches.run(() => this.#searchEventsOfTxs(wanted));
+  }
+
+  async #searchEventsOfTxs(wanted: EventSearch): Promise<EventPage<IndexedTx>> {
+    const places = await this.#placesOf(wanted.query);
+    const hits: IndexedTx[] = [];
+    for (const place of places.page(wanted)) {
+      const found = this.#txAt(place);
+      if (found !== undefined) hits.push(found);
+      if (hits.length % hitsPerTurn === 0) await this.#parts.turns.pause();
+    }
+    return { total: places.total, hits };
+  }
+
+  #txOfHash(text: string): IndexedTx | undefined {
+    return /^(?:[0-9a-fA-F]{2})+$/.test(text) ? this.tx(bytesFromHex(text)) : undefined;
+  }
+
+  async #placesOf(query: Query): Promise<FoundPlaces> {
+    const plan = this.#clip(planQuery(query, txHeightKey));
+    const space = this.#space("tx");
+    const { pacer } = space;
+    return FoundPlaces.of(await search(space, plan), { moved: this.#parts.moved, pacer });
+  }
+
+  /** Blocks whose own events satisfy the query. */
+  async searchBlocks(wanted: EventSearch): Promise<EventPage<Height>> {
+    const heights = await this.#searches.run(() => this.#heightsOf(wanted.query));
+    const hits = pageOf(heights, wanted).map((height) => createHeight(BigInt(height)));
+    return { total: heights.length, hits };
+  }
+
+  /** Ascending. */
+  async #heightsOf(query: Query): Promise<readonly number[]> {
+    const plan = this.#clip(planQuery(query, blockHeightKey));
+    if (plan.onlyHeight === undefined)
+      return [...(await search(this.#space("block"), plan)).keys()];
+    const { from, to } = plan.bounds;
+    return from <= to ? [from] : [];
+  }
+
+  #space(kind: "tx" | "block"): SearchSpace {
+    const { keyIds, states, turns } = this.#parts;
+    const isTx = kind === "tx";
+    return {
+      pacer: new Pacer(() => turns.pause()),
+      tables: isTx ? this.#txTables : this.#blockTables,
+      keyId: (key) => keyIds.find(key),
+      valuesAt: (at) => (isTx ? txValuesAt(states, at) : blockValuesAt(states, at)),
+      valuesOf: (at) => (isTx ? txValuesOf(states, at) : [blockValuesOf(states, at)]),
+      heightKey: isTx ? txHeightKey : blockHeightKey,
+      heightIsAttribute: isTx,
+      heights: (bounds) => this.#heights(bounds, kind),
+    };
+  }
+
+  async *#heights(
+    bounds: HeightBounds,
+    kind: "tx" | "block",
+  ): AsyncGenerator<{ readonly height: number; readonly count: number }> {
+    if (bounds.from > bounds.to) return;
+    const range = { from: numberKey("H", bounds.from), to: numberKey("H", bounds.to + 1) };
+    for await (const [key, value] of this.#parts.records.scan(range)) {
+      const count = kind === "tx" ? Number(numberAt(value, 0)) : 1;
+      if (count > 0) yield { height: Number(numberAt(key, 1)), count };
+    }
+  }
+
+  /** Heights that are being indexed are not there yet; pruned ones are there no more. */
+  #clip(plan: Plan): Plan {
+    const from = Math.max(plan.bounds.from, this.#base, Number(this.#parts.blocks.base), 1);
+    const to = Math.min(plan.bounds.to, this.#height);
+    return { ...plan, bounds: from <= to ? { from, to } : { from: 1, to: 0 } };
+  }
+}
+
+/** Whoever wants two transactions alike in these bytes hashes 2^64 of them. */
+const hashBytes = 16;
+
+/** From the hash as text, one character a byte. */
+function hashRecordKey(key: string): Uint8Array {
+  return bytesKey("T", bytesFromLatin1(key.slice(0, hashBytes)));
+}
+
+function pageOf<Hit>(ascending: readonly Hit[], wanted: EventSearch): readonly Hit[] {
+  const { order, skip, limit } = wanted;
+  if (order === "ascending") return ascending.slice(skip, skip + limit);
+  const end = Math.max(0, ascending.length - skip);
+  return ascending.slice(Math.max(0, end - limit), end).toReversed();
+}
+
+function pageOfHash(wanted: EventSearch, tx: IndexedTx | undefined): EventPage<IndexedTx> {
+  const found = tx === undefined ? [] : [tx];
+  return { total: found.length, hits: pageOf(found, wanted) };
+}

@@ -1,0 +1,345 @@
+/**
+ * What a replica knows after each height: the chain state as opaque bytes, and by height what light
+ * clients, evidence and queries ask for. Validators and parameters are written whole where they
+ * changed, and as a pointer to that height elsewhere, as CometBFT does.
+ */
+import { assert, bytesFromText, concatBytes, equalBytes } from "@pyralog/chain/base";
+import {
+  createHeight,
+  decodeBlockResults,
+  decodeConsensusParams,
+  decodeValidatorSet,
+  encodeBlockResults,
+  encodeConsensusParams,
+  encodeValidatorSet,
+  incrementProposerPriority,
+  type BlockResults,
+  type ConsensusParams,
+  type Height,
+  type TxResult,
+  type ValidatorSet,
+} from "@pyralog/chain/types";
+import type { Table, TableWrite } from "#ports";
+import {
+  bytesKey,
+  numberAt,
+  numberKey,
+  RecordTable,
+  storageError,
+  type RecordEntry,
+} from "#storage";
+import { ResultsPacker } from "./results/pack-results.ts";
+import { unpackResult, unpackResults } from "./results/packed-results.ts";
+
+/** Something that stays the same for many heights. */
+interface AtHeight<Value> {
+  readonly height: Height;
+  readonly value: Value;
+  /** The last height at or below this one at which it became what it is. */
+  readonly changed: Height;
+}
+
+export interface StateUpdate {
+  /** The whole chain state, as its owner encodes it. */
+  readonly state: Uint8Array;
+  readonly validators: readonly AtHeight<ValidatorSet>[];
+  readonly params: readonly AtHeight<ConsensusParams>[];
+  /** What FinalizeBlock answered; none at genesis. */
+  readonly results?: { readonly height: Height; readonly value: BlockResults };
+  /** What the evidence pool changed with this height, opaque here; no value deletes. */
+  readonly evidence?: readonly TableWrite[];
+}
+
+const stateKey = numberKey("state");
+const baseKey = numberKey("base");
+/** A set is written whole at least this often, so that turns are counted on from nearby. */
+const checkpointInterval = 64n;
+const heightsPerBatch = 256n;
+const pointerBytes = 8;
+/** Transactions whose results lie in one record: a lookup of one reads no more than these. */
+export const txsPerChunk = 16;
+const countBytes = 8;
+const evidenceKind = "evidence/";
+
+export class StateStore {
+  readonly #records: RecordTable;
+  readonly #packer = new ResultsPacker();
+  /** Below it everything is going or gone. */
+  #base: Height;
+  /** What `loadValidators` gave last, and the record that it was counted on from. */
+  #counted:
+    { readonly from: Pointed; readonly height: bigint; readonly set: ValidatorSet } | undefined;
+  /** Heights whose results there are: what is missing between the first and the last is damage. */
+  #first: bigint | undefined;
+  #last: bigint;
+  /** Results that were packed last: the index asks for them as soon as they are durable. */
+  #packed: { readonly height: bigint; readonly chunks: readonly Uint8Array[] } | undefined;
+
+  static async open(table: Table, prefix: string): Promise<StateStore> {
+    const records = new RecordTable(table, bytesKey(prefix, new Uint8Array(0)));
+    const base = await records.load(baseKey);
+    // Parameters begin where results do, so that either tells that the other's first is gone.
+    const firsts = [await firstOf(records, "results"), await firstOf(records, "params")];
+    const first = firsts.filter((height) => height !== undefined).toSorted(ascending)[0];
+    // And they end a height later, so that they tell where the last results are gone.
+    const last = (await lastOf(records, "results")) ?? 0n;
+    const lastParams = (await lastOf(records, "params")) ?? 0n;
+    return new StateStore(records, {
+      base: createHeight(base === undefined ? 0n : numberAt(base, 0)),
+      first,
+      last: lastParams > last + 1n ? lastParams - 1n : last,
+    });
+  }
+
+  private constructor(
+    records: RecordTable,
+    known: { readonly base: Height; readonly first: bigint | undefined; readonly last: bigint },
+  ) {
+    this.#records = records;
+    this.#base = known.base;
+    this.#first = known.first;
+    this.#last = known.last;
+  }
+
+  /** One synced batch: all of it is durable before this resolves, or none. */
+  save(update: StateUpdate): Promise<void> {
+    const records = this.#records;
+    const batch: TableWrite[] = [records.put(stateKey, update.state)];
+    for (const validators of update.validators) {
+      const key = numberKey("validators", validators.height);
+      batch.push(records.put(key, pointed(validators, encodeValidatorSet)));
+    }
+    for (const params of update.params) {
+      const key = numberKey("params", params.height);
+      batch.push(records.put(key, pointed(params, encodeConsensusParams)));
+    }
+    if (update.results !== undefined) {
+      const { height, value } = update.results;
+      batch.push(...this.#resultWrites(height, value));
+    }
+    for (const { key, value } of update.evidence ?? []) {
+      const whole = bytesKey(evidenceKind, key);
+      batch.push(value === undefined ? records.erase(whole) : records.put(whole, value));
+    }
+    return this.#write(batch, update.results?.height);
+  }
+
+  async #write(batch: readonly TableWrite[], height: Height | undefined): Promise<void> {
+    await this.#records.write(batch);
+    if (height === undefined) return;
+    this.#first ??= height;
+    this.#last = height;
+  }
+
+  /** Nothing in a new store. */
+  async loadState(): Promise<Uint8Array | undefined> {
+    const stored = await this.#records.load(stateKey);
+    if (stored === undefined && this.#last > 0n) {
+      throw storageError("VALUE_MISSING", { what: "state", height: this.#last });
+    }
+    return stored;
+  }
+
+  /**
+   * The set that signs this height, with whose turn it is in round 0. Who asks for one height after
+   * the other, as the node itself does, has one turn counted for each.
+   */
+  async loadValidators(height: Height): Promise<ValidatorSet | undefined> {
+    const found = await this.#loadPointed("validators", height);
+    if (found === undefined) return undefined;
+    const last = this.#counted;
+    const isNear = last !== undefined && isSameRecord(last.from, found) && last.height <= height;
+    let { height: at, set } = isNear
+      ? last
+      : { height: found.height, set: decodeValidatorSet(found.encoded) };
+    for (; at < height; at++) set = incrementProposerPriority(set, 1);
+    this.#counted = { from: found, height, set };
+    return set;
+  }
+
+  async loadParams(height: Height): Promise<ConsensusParams | undefined> {
+    const found = await this.#loadPointed("params", height);
+    return found === undefined ? undefined : decodeConsensusParams(found.encoded);
+  }
+
+  async loadResults(height: Height): Promise<BlockResults | undefined> {
+    const stored = await this.#records.load(numberKey("results", height));
+    if (stored === undefined) return this.#gap(height);
+    const txResults: TxResult[] = [];
+    for (const packed of this.loadResultsChunks(height)) txResults.push(...unpackResults(packed));
+    // Pruning may have passed the height while the reads were under way.
+    if (this.#base > height) return undefined;
+    return { ...decodeBlockResults(stored.subarray(countBytes)), txResults };
+  }
+
+  /** The result of one transaction, without reading those of all the others. */
+  loadTxResult(height: Height, index: number): TxResult | undefined {
+    const chunk = this.loadResultsChunk(height, Math.floor(index / txsPerChunk));
+    return chunk === undefined ? undefined : unpackResult(chunk, index % txsPerChunk);
+  }
+
+  /** @yields the results of all transactions of a height, chunk by chunk; none that were pruned */
+  *loadResultsChunks(height: Height): Generator<Uint8Array> {
+    const stored = this.#records.loadSync(numberKey("results", height));
+    const chunks = stored === undefined ? 0 : chunksIn(stored);
+    for (let chunk = 0; chunk < chunks; chunk++) {
+      const packed = this.loadResultsChunk(height, chunk);
+      if (packed === undefined && this.#base > height) return;
+      if (packed === undefined) throw storageError("VALUE_MISSING", { what: "results", height });
+      yield packed;
+    }
+  }
+
+  /** Some transactions' results, as `PackedResults` reads them. */
+  loadResultsChunk(height: Height, chunk: number): Uint8Array | undefined {
+    if (height === this.#last && height === this.#packed?.height) return this.#packed.chunks[chunk];
+    return this.#records.loadSync(numberKey("tx-results", height, chunk));
+  }
+
+  /** The encoded FinalizeBlock response without its transactions' results. */
+  loadEncodedResults(height: Height): Uint8Array | undefined {
+    const stored = this.#records.loadSync(numberKey("results", height));
+    return stored?.subarray(countBytes);
+  }
+
+  #resultWrites(height: Height, results: BlockResults): readonly TableWrite[] {
+    const { txResults } = results;
+    const rest = encodeBlockResults({ ...results, txResults: [] });
+    const count = numberKey("", txResults.length);
+    const chunks: Uint8Array[] = [];
+    for (let start = 0; start < txResults.length; start += txsPerChunk) {
+      chunks.push(this.#packer.pack(txResults.slice(start, start + txsPerChunk)));
+    }
+    this.#packed = { height, chunks };
+    return [
+      this.#records.put(numberKey("results", height), concatBytes([count, rest])),
+      ...chunks.map((chunk, number) =>
+        this.#records.put(numberKey("tx-results", height, number), chunk),
+      ),
+    ];
+  }
+
+  /** @yields every entry that `evidence` of an update wrote and none deleted since */
+  async *loadEvidence(): AsyncGenerator<RecordEntry> {
+    const range = { from: bytesFromText(evidenceKind), to: bytesFromText("evidence0") };
+    for await (const [key, value] of this.#records.scan(range)) {
+      yield [key.subarray(evidenceKind.length), value];
+    }
+  }
+
+  /** Deletes what is known of heights below this one, but for what later heights point to. */
+  async prune(retainHeight: Height): Promise<void> {
+    const first = this.#first ?? this.#base;
+    let from = this.#base < first ? first : this.#base;
+    if (from >= retainHeight) return;
+    // Before anything is gone: whoever reads meanwhile takes it for pruned, not for missing.
+    this.#base = retainHeight;
+    while (from < retainHeight) {
+      const limit = from + heightsPerBatch;
+      const end = createHeight(limit < retainHeight ? limit : retainHeight);
+      // Of each batch: after a crash between two, the heights above still have what they point to.
+      const kept = new Set([
+        await this.#targetOf("validators", end),
+        await this.#targetOf("params", end),
+      ]);
+      const batch: TableWrite[] = [];
+      for (let height = from - checkpointInterval; height < end; height++) {
+        // Further down is only what the last pruning kept for heights that go now.
+        if (height >= from) batch.push(...(await this.#resultErasures(height)));
+        if (height < 0n || kept.has(height)) continue;
+        batch.push(this.#records.erase(numberKey("validators", height)));
+        batch.push(this.#records.erase(numberKey("params", height)));
+      }
+      batch.push(this.#records.put(baseKey, numberKey("", end)));
+      await this.#records.write(batch);
+      from = end;
+    }
+  }
+
+  async #resultErasures(height: bigint): Promise<readonly TableWrite[]> {
+    const key = numberKey("results", height);
+    const stored = await this.#records.load(key);
+    if (stored === undefined) return [];
+    const chunks = Array.from({ length: chunksIn(stored) }, (_, chunk) =>
+      this.#records.erase(numberKey("tx-results", height, chunk)),
+    );
+    return [this.#records.erase(key), ...chunks];
+  }
+
+  /** The height whose record is whole: this one, or the one that its record points to. */
+  async #targetOf(kind: "validators" | "params", height: Height): Promise<bigint | undefined> {
+    const stored = await this.#records.load(numberKey(kind, height));
+    return stored === undefined ? undefined : numberAt(stored, 0);
+  }
+
+  /** Nothing below and above what is known; pruning may have passed the height meanwhile. */
+  #gap(height: Height): undefined {
+    const isKnown = this.#first !== undefined && height >= this.#first && height >= this.#base;
+    if (!isKnown || height > this.#last) return undefined;
+    throw storageError("VALUE_MISSING", { what: "results", height });
+  }
+
+  async #loadPointed(kind: "validators" | "params", height: Height): Promise<Pointed | undefined> {
+    const target = await this.#targetOf(kind, height);
+    if (target === undefined) return undefined;
+    const stored = await this.#records.load(numberKey(kind, target));
+    // Pruning may have passed the height since its pointer was read.
+    if (stored === undefined && height < this.#base) return undefined;
+    if (stored === undefined || stored.length === pointerBytes) {
+      throw storageError("VALUE_MISSING", { what: kind, height: target });
+    }
+    return { height: target, encoded: stored.subarray(pointerBytes) };
+  }
+}
+
+/** A record that is written whole, and the height that it was written for. */
+interface Pointed {
+  readonly height: bigint;
+  readonly encoded: Uint8Array;
+}
+
+/** By its bytes, too: whoever saves a height again replaces its record. */
+function isSameRecord(one: Pointed, other: Pointed): boolean {
+  return one.height === other.height && equalBytes(one.encoded, other.encoded);
+}
+
+type Kind = "results" | "params";
+
+/** The first height that has such a record. */
+function firstOf(records: RecordTable, kind: Kind): Promise<bigint | undefined> {
+  return edgeOf(records, { kind, reverse: false });
+}
+
+function lastOf(records: RecordTable, kind: Kind): Promise<bigint | undefined> {
+  return edgeOf(records, { kind, reverse: true });
+}
+
+async function edgeOf(
+  records: RecordTable,
+  { kind, reverse }: { readonly kind: Kind; readonly reverse: boolean },
+): Promise<bigint | undefined> {
+  const [from, to] = [numberKey(kind, 0n), numberKey(kind, 2n ** 63n - 1n)];
+  const key = await records.findKey({ from, to, reverse });
+  return key === undefined ? undefined : numberAt(key, kind.length);
+}
+
+function ascending(one: bigint, other: bigint): number {
+  return one < other ? -1 : 1;
+}
+
+/** Of a height's results: the number of transactions stands in front. */
+function chunksIn(stored: Uint8Array): number {
+  return Math.ceil(Number(numberAt(stored, 0)) / txsPerChunk);
+}
+
+/** The height of the whole record, and the record itself where that is this height. */
+function pointed<Value>(
+  { height, value, changed }: AtHeight<Value>,
+  encode: (value: Value) => Uint8Array,
+): Uint8Array {
+  assert(changed <= height, "a change comes before the heights that it holds for");
+  const checkpoint = height - (height % checkpointInterval);
+  const target = changed > checkpoint ? changed : checkpoint;
+  const pointer = numberKey("", target);
+  return target === height ? concatBytes([pointer, encode(value)]) : pointer;
+}

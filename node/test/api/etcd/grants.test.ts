@@ -1,0 +1,85 @@
+import assert from "node:assert/strict";
+import { afterEach, beforeEach, describe, it } from "mocha";
+import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { etcd, type Message } from "@pyralog/chain/codec";
+import { LoneCluster } from "../../../../testnet/test/kit/lone-cluster.ts";
+import { ClusterHandler } from "../../../src/api/etcd/cluster-handler.ts";
+import type { Caller } from "../../../src/api/grpc/method.ts";
+import { grantMethods } from "../../../src/api/etcd/services/grants.ts";
+
+const aCaller: Caller = {
+  commonName: undefined,
+  requestBytes: 0,
+  signal: new AbortController().signal,
+  header: () => undefined,
+};
+const account = new Uint8Array(20).fill(1);
+
+describe("the service of grants", () => {
+  let backend: LoneCluster;
+  beforeEach(() => {
+    backend = new LoneCluster();
+  });
+  afterEach(() => backend.stop());
+
+  /** The prefixes that are granted then. */
+  async function ask<Request>(
+    name: string,
+    [wire, request]: readonly [Message<Request>, Request],
+  ): Promise<readonly string[]> {
+    const door = new ClusterHandler({ backend, nowSecond: () => 1 });
+    const method = grantMethods(door)[`/pyralog.cluster.v1.CrossClusterState/${name}`];
+    assert.ok(method?.kind === "unary");
+    const answer = await method.answer(wire.encode(request), aCaller);
+    const { grants } = etcd.grantsResponseWire.decode(answer);
+    return grants.map(
+      ({ prefix, isReadOnly }) => `${textFromBytes(prefix)}${isReadOnly ? " r" : ""}`,
+    );
+  }
+
+  const grant = (
+    prefix: string,
+    more: Partial<etcd.AccountGrant> = {},
+  ): Promise<readonly string[]> =>
+    ask("Grant", [
+      etcd.grantRequestWire,
+      { grant: { account, prefix: bytesFromText(prefix), isReadOnly: false, ...more } },
+    ]);
+
+  it("gives, changes and takes back", async () => {
+    assert.deepEqual(await ask("Grants", [etcd.grantsRequestWire, {}]), []);
+    await grant("b/");
+    assert.deepEqual(await grant("a/"), ["a/", "b/"]);
+    assert.deepEqual(await grant("a/", { isReadOnly: true }), ["a/ r", "b/"]);
+    const revoked = { account, prefix: bytesFromText("a/") };
+    assert.deepEqual(await ask("Revoke", [etcd.revokeRequestWire, revoked]), ["b/"]);
+  });
+
+  it("knows accounts by 20 bytes", async () => {
+    await assert.rejects(grant("a/", { account: new Uint8Array(19) }), { code: "ACCOUNT_INVALID" });
+  });
+
+  it("lets the cluster go on without blocks that are gone", async () => {
+    await ask("SkipBlocks", [etcd.skipBlocksRequestWire, {}]);
+    assert.equal(backend.machine.across.maySkip, true);
+  });
+
+  it("obeys administrators alone, where there are users", async () => {
+    await backend.propose({
+      authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name: "root" },
+    });
+    await backend.propose({ authRoleAdd: { name: "root" } });
+    await backend.propose({ authUserGrantRole: { user: "root", role: "root" } });
+    await backend.propose({ authEnable: {} });
+    await assert.rejects(grant("a/"), { code: "USER_EMPTY" });
+    await assert.rejects(ask("Grants", [etcd.grantsRequestWire, {}]), { code: "USER_EMPTY" });
+    await assert.rejects(ask("InDoubt", [etcd.inDoubtRequestWire, {}]), { code: "USER_EMPTY" });
+    const resolving = { id: 1n, resolution: etcd.resolution.abort };
+    await assert.rejects(ask("Resolve", [etcd.resolveRequestWire, resolving]), {
+      code: "USER_EMPTY",
+    });
+    await assert.rejects(ask("SkipBlocks", [etcd.skipBlocksRequestWire, {}]), {
+      code: "USER_EMPTY",
+    });
+  });
+});

@@ -1,0 +1,71 @@
+import assert from "node:assert/strict";
+import { PassThrough } from "node:stream";
+import { setImmediate } from "node:timers/promises";
+import { describe, it } from "mocha";
+import { framed, MessageReader } from "@pyralog/grpc";
+import { Budget } from "../../../src/api/grpc/budget.ts";
+import { GrpcCall } from "../../../src/api/grpc/call.ts";
+import { connectionsMaxFor } from "../../../src/api/grpc/listener.ts";
+
+const large = new Uint8Array(100_000);
+
+/** Its client reads nothing. */
+function aCall(budget: Budget): { call: GrpcCall; source: PassThrough; sink: PassThrough } {
+  const [source, sink] = [new PassThrough(), new PassThrough()];
+  const transport = {
+    commonName: undefined,
+    source,
+    sink,
+    decoder: new MessageReader(large.length),
+    header: () => undefined,
+    onClose: (listener: () => void) => void sink.once("close", listener),
+    pieces: async function* (message: Uint8Array) {
+      yield await Promise.resolve(message);
+    },
+    finish: () => void sink.destroy(),
+    abort: () => void sink.destroy(),
+  };
+  return { call: new GrpcCall({ transport, requests: budget, replies: budget }), source, sink };
+}
+
+describe("calls that share memory", () => {
+  it("wait in order to send, and a stalled one is reset only if memory is short", async () => {
+    const budget = new Budget(150_000);
+    const [stalled, cancelled, last] = [aCall(budget), aCall(budget), aCall(budget)];
+    const sent = Promise.allSettled(
+      [stalled, cancelled, last].map(({ call }) => call.send(() => large)),
+    );
+    cancelled.sink.destroy();
+    stalled.call.resetIfStalled(Infinity, { requests: true, replies: false });
+    stalled.call.resetIfStalled(0, { requests: true, replies: true });
+    await setImmediate();
+    assert.deepEqual([stalled.sink.destroyed, last.sink.readableLength], [false, 0]);
+    assert.equal(budget.isShort, true);
+    stalled.call.resetIfStalled(Infinity, { requests: false, replies: true });
+    last.sink.resume();
+    const outcomes = (await sent).map(({ status }) => status);
+    assert.deepEqual(outcomes, ["fulfilled", "rejected", "fulfilled"]);
+    assert.equal(budget.bytes, 0);
+  });
+
+  it("BUSY: are refused a large request that does not fit, but not a small one", async () => {
+    const budget = new Budget(150_000);
+    const [first, second, small] = [aCall(budget), aCall(budget), aCall(budget)];
+    first.source.write(framed(large).subarray(0, -1));
+    const unfinished = assert.rejects(first.call.receive(), { code: "BUSY" });
+    second.source.write(framed(large));
+    await assert.rejects(second.call.receive(), { code: "BUSY" });
+    small.source.write(framed(new Uint8Array(100)));
+    assert.equal((await small.call.receive())?.length, 100);
+    first.call.resetIfStalled(Infinity, { requests: true, replies: false });
+    await unfinished;
+    for (const { call } of [first, second, small]) call.release();
+    assert.equal(budget.bytes, 0);
+  });
+});
+
+describe("the limit of connections", () => {
+  it("leaves file descriptors to storage", () => {
+    assert.deepEqual([1024, 20_000, 1_048_576].map(connectionsMaxFor), [512, 15_904, 65_536]);
+  });
+});

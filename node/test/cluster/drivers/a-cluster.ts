@@ -1,0 +1,90 @@
+/** Members of one cluster in a simulated world, on the code that production runs. */
+import { bytesFromText } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { memberIdOf, peerUrl } from "#cluster/machine";
+import type { Outcome } from "#cluster/mvcc";
+import { openMember, type ClusterMember, type SpaceLimits } from "#cluster/drivers";
+import { SimWorld } from "../../../../testnet/src/simulator/ports/index.ts";
+
+const empty = etcd.internalRaftRequestWire.empty();
+
+interface Given {
+  readonly seed?: number;
+  readonly size: number;
+  readonly space?: Partial<SpaceLimits>;
+}
+
+export class ACluster {
+  readonly world: SimWorld;
+  readonly names: readonly string[];
+  readonly members = new Map<string, ClusterMember>();
+  readonly failures: unknown[] = [];
+
+  readonly #space: Partial<SpaceLimits>;
+
+  constructor({ seed = 1, size, space = {} }: Given) {
+    this.#space = space;
+    this.world = new SimWorld({ seed });
+    this.names = Array.from({ length: size }, (_, index) => `m${index}`);
+  }
+
+  member(name: string): ClusterMember {
+    const member = this.members.get(name);
+    if (member === undefined) throw new Error(`${name} does not run`);
+    return member;
+  }
+
+  /** The machine of a name that is no founder waits to be added. */
+  async start(name: string): Promise<void> {
+    const ports = this.world.boot(name);
+    const member = await openMember({
+      ...ports,
+      id: memberIdOf(name),
+      founders: (this.names.includes(name) ? this.names : []).map((founder) => ({
+        ...etcd.memberWire.empty(),
+        id: BigInt(memberIdOf(founder)),
+        name: founder,
+        peerUrls: [addressOf(founder)],
+      })),
+      table: ports.table("cluster"),
+      quotaBytes: 2 ** 31,
+      ...this.#space,
+      checkpoints: { checkpointEntries: 100, entriesKept: 50 },
+      failed: (error) => this.failures.push(error),
+    });
+    this.members.set(name, member);
+    await member.start();
+  }
+
+  sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => this.world.at(this.world.nowMs + ms, resolve));
+  }
+
+  async startAll(): Promise<void> {
+    await Promise.all(this.names.map((name) => this.start(name)));
+  }
+}
+
+export function addressOf(name: string): string {
+  return peerUrl({ node: name, address: "127.0.0.1:2380" });
+}
+
+/** Answers with the outcome, or with the code of the refusal. */
+export async function put(
+  member: ClusterMember,
+  [key, value]: readonly [string, string],
+): Promise<Outcome | string> {
+  const pair = { key: bytesFromText(key), value: bytesFromText(value) };
+  const request = { ...etcd.putRequestWire.empty(), ...pair };
+  const answer = await member.propose({ ...empty, put: request });
+  return answer.kind === "refused" ? answer.error.code : answer.value;
+}
+
+export async function get(member: ClusterMember, key: string): Promise<string | undefined> {
+  const request = { ...etcd.rangeRequestWire.empty(), key: bytesFromText(key) };
+  await member.readBarrier({ range: request });
+  const answer = member.machine.range(request);
+  if (answer.kind === "refused") return answer.error.code;
+  const [found] = answer.value.kvs;
+  return found === undefined ? undefined : new TextDecoder().decode(found.value);
+}

@@ -1,0 +1,177 @@
+import assert from "node:assert/strict";
+import { beforeEach, describe, it } from "mocha";
+import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import {
+  aDelete,
+  aGrant,
+  anOperation,
+  aPut,
+  aTxn,
+  Cluster,
+  deleteInside,
+  putInside,
+  rangeInside,
+  txnInside,
+} from "../../mvcc/a-cluster.ts";
+import {
+  aGrantOf,
+  aHeight,
+  anAccount,
+  anOutcome,
+  answerTo,
+  aPart,
+  everything,
+  isEqual,
+} from "./a-height.ts";
+
+const keys = (id: number, ...names: readonly string[]): etcd.ChainPart =>
+  aPart(id, { success: names.map((name) => putInside(`a/${name}=1`)) });
+
+describe("a part of a transaction across clusters", () => {
+  let cluster: Cluster;
+  let height = 0;
+
+  beforeEach(() => {
+    cluster = new Cluster();
+    height = 0;
+    cluster.do("put", aPut("a/1=open"));
+    cluster.do("changeGrant", aGrantOf("a/"));
+  });
+
+  const bring = (...parts: readonly etcd.ChainPart[]): readonly string[] => {
+    cluster.do("chainHeight", aHeight(++height, { parts }));
+    return parts.map(({ id }) => answerTo(cluster, Number(id)));
+  };
+
+  const put = { success: [putInside("a/1=sold")] };
+
+  it("gets a yes, and changes nothing before its outcome", () => {
+    const txn = { compare: [isEqual("a/1", "open")], ...put };
+    assert.deepEqual(bring(aPart(1, txn)), ["yes"]);
+    assert.deepEqual(everything(cluster), ["a/1=open@2"]);
+    assert.equal(cluster.machine.revision, 2);
+  });
+
+  it("gets a no where the operator has not granted what it touches", () => {
+    assert.deepEqual(
+      bring(
+        aPart(1, { success: [putInside("b=1")] }),
+        aPart(2, { success: [rangeInside("b")] }),
+        aPart(3, { ...put, account: anAccount(2) }),
+        aPart(4, { success: [deleteInside(["a/", "b"])] }),
+      ),
+      ["permission", "permission", "permission", "permission"],
+    );
+    cluster.do("changeGrant", aGrantOf("", { account: anAccount(2), isReadOnly: true }));
+    assert.deepEqual(
+      bring(
+        aPart(5, { success: [rangeInside("b")], account: anAccount(2) }),
+        aPart(6, { success: [putInside("b=1")], account: anAccount(2) }),
+      ),
+      ["yes", "permission"],
+    );
+    cluster.do("changeGrant", aGrantOf("a/", { isRevoked: true }));
+    assert.deepEqual(bring(aPart(7, put)), ["permission"]);
+    assert.equal(cluster.machine.across.grants.list().length, 1);
+  });
+
+  it("gets a no at once where another holds one of its keys, only compared ones too", () => {
+    const compared = aPart(1, { compare: [isEqual("a/1", "open")], success: [putInside("a/2=1")] });
+    assert.deepEqual(bring(compared, aPart(2, put)), ["yes", "held"]);
+    assert.deepEqual(
+      bring(
+        aPart(3, { success: [rangeInside("a/2")] }),
+        aPart(4, { success: [deleteInside(["a/", "a0"])] }),
+        aPart(5, { success: [putInside("a/3=1")] }),
+      ),
+      ["held", "held", "yes"],
+    );
+  });
+
+  it("gets a no where a condition does not hold, or a write lacks what it needs", () => {
+    const ignoring = aPut("a/9", { ignoreValue: true }).put;
+    const leased = aPut("a/9=1", { lease: 7n }).put;
+    assert.deepEqual(
+      bring(
+        aPart(1, { compare: [isEqual("a/1", "sold")], ...put }),
+        aPart(2, { success: [anOperation({ requestPut: ignoring })] }),
+        aPart(3, { success: [anOperation({ requestPut: leased })] }),
+      ),
+      ["compare", "missing", "missing"],
+    );
+    assert.equal(cluster.machine.across.checkFree(aPut("a/1=2")), undefined);
+  });
+
+  it("gets a no for what could not happen everywhere or nowhere", () => {
+    const twice = { success: [putInside("a/1=1"), putInside("a/1=2")] };
+    const earlier = anOperation({ requestPut: aPut("a/1=1", { prevKv: true }).put });
+    const deleted = anOperation({ requestDeleteRange: aDelete("a/1", true).deleteRange });
+    assert.deepEqual(
+      bring(
+        aPart(1, twice),
+        aPart(2, { ...put, failure: [rangeInside("a/1")] }),
+        aPart(3, { success: [txnInside(put)] }),
+        aPart(4, { success: [earlier] }),
+        aPart(5, { success: [deleted] }),
+        aPart(6, { txn: undefined, refusal: "unreadable" }),
+      ),
+      ["malformed", "unsupported", "unsupported", "unsupported", "unsupported", "unreadable"],
+    );
+  });
+
+  it("gets a no beyond the limits of the operator", () => {
+    assert.deepEqual(bring(aPart(1, { ...put, deadline: 102n })), ["deadline"]);
+    const limits = { accountKeysMax: 2 };
+    const parts = [keys(2, "2", "3", "4"), keys(3, "2", "3"), keys(4, "4")];
+    cluster.do("chainHeight", aHeight(2, { ...limits, parts }));
+    assert.deepEqual(
+      [2, 3, 4].map((id) => answerTo(cluster, id)),
+      ["keys", "yes", "keys"],
+    );
+    cluster.do("chainHeight", aHeight(3, { outcomes: [anOutcome(3, false)] }));
+    cluster.do("chainHeight", aHeight(4, { ...limits, parts: [keys(5, "4")] }));
+    assert.equal(answerTo(cluster, 5), "yes");
+  });
+
+  it("gets a no while the cluster has no room", () => {
+    const { activate } = etcd.alarmAction;
+    cluster.do("alarm", { alarm: { action: activate, memberId: 1n, alarm: 1 } });
+    assert.deepEqual(bring(aPart(1, put), aPart(2, { success: [deleteInside("a/1")] })), [
+      "space",
+      "yes",
+    ]);
+  });
+
+  it("reads what was there before it, for whoever asked", () => {
+    bring(aPart(1, { success: [rangeInside("a/1"), putInside("a/1=sold")] }));
+    const [prepared] = cluster.machine.across.waiting();
+    const { responses = [] } = prepared?.reads ?? {};
+    const values = responses[0]?.responseRange?.kvs.map(({ value }) => textFromBytes(value));
+    assert.deepEqual(values, ["open"]);
+    assert.equal(responses.length, 2);
+    const large = { put: { ...aPut("a/9").put, value: new Uint8Array(20_000) } };
+    cluster.do("put", large);
+    assert.deepEqual(bring(aPart(2, { success: [rangeInside("a/9")] })), ["reads"]);
+  });
+
+  it("may put a key on a lease only where it may write all its keys", () => {
+    cluster.do("leaseGrant", aGrant(7));
+    const leased = anOperation({ requestPut: aPut("a/9=1", { lease: 7n }).put });
+    assert.deepEqual(bring(aPart(1, { success: [leased] })), ["yes"]);
+    cluster.do("chainHeight", aHeight(++height, { outcomes: [anOutcome(1, false)] }));
+    cluster.do("put", aPut("b=1", { lease: 7n }));
+    assert.deepEqual(bring(aPart(2, { success: [leased] })), ["permission"]);
+  });
+
+  it("is held against a plain transaction that could write its keys", () => {
+    bring(aPart(1, put));
+    const other = { success: [putInside("b=1")], failure: [putInside("a/1=2")] };
+    assert.equal(cluster.tell(aTxn(other)), "KEY_HELD");
+    const reading = { compare: [isEqual("a/1", "open")], success: [putInside("b=1")] };
+    assert.equal(cluster.do("txn", aTxn(reading)).response.succeeded, true);
+    const batch = { client: 1n, sequence: 1n, puts: [] };
+    const puts = [{ key: bytesFromText("a/1"), value: bytesFromText("2"), lease: 0n }];
+    assert.equal(cluster.tell({ bulkBatch: { ...batch, puts } }), "KEY_HELD");
+  });
+});

@@ -1,0 +1,125 @@
+import assert from "node:assert/strict";
+import { describe, it } from "mocha";
+import { textFromBytes } from "@pyralog/chain/base";
+import { LeaseClock } from "#cluster/mvcc";
+import { aDelete, aGrant, aPut, aRange, aWatch, Cluster, found, taken } from "./a-cluster.ts";
+
+function withLease(ttl = 60): Cluster {
+  const cluster = new Cluster();
+  cluster.do("leaseGrant", aGrant(7, ttl));
+  return cluster;
+}
+
+function keysOf({ machine }: Cluster): readonly string[] {
+  return machine.leases.keysOf(7n).map((key) => textFromBytes(key));
+}
+
+describe("a lease", () => {
+  it("lasts as long as asked, but two seconds at least", () => {
+    const cluster = new Cluster();
+    assert.equal(cluster.do("leaseGrant", aGrant(1, 60)).response.ttl, 60n);
+    assert.equal(cluster.do("leaseGrant", aGrant(2, 0)).response.ttl, 2n);
+  });
+
+  it("takes all its keys along in one revision", () => {
+    const cluster = withLease();
+    for (const key of ["b", "a"]) cluster.do("put", aPut(key, { lease: 7n }));
+    cluster.do("put", aPut("c"));
+    const watcher = cluster.machine.watch(aWatch(["a", "\0"]), () => undefined);
+    assert.equal(cluster.do("leaseRevoke", { leaseRevoke: { id: 7n } }).revision, 5);
+    assert.deepEqual(found(cluster, aRange(["a", "\0"])), ["c=@4"]);
+    assert.equal(taken(watcher)[0]?.length, 2);
+    assert.equal(cluster.machine.leases.get(7n), undefined);
+  });
+
+  it("loses a key that is deleted, or written again without it", () => {
+    const cluster = withLease();
+    for (const key of ["a", "b", "c"]) cluster.do("put", aPut(key, { lease: 7n }));
+    cluster.do("deleteRange", aDelete("a"));
+    cluster.do("put", aPut("b"));
+    assert.deepEqual(keysOf(cluster), ["c"]);
+  });
+
+  it("keeps its keys and its checkpoint over a restart", () => {
+    const cluster = withLease();
+    cluster.do("put", aPut("a", { lease: 7n }));
+    const checkpoints = [{ id: 7n, remainingTtl: 20n }];
+    cluster.do("leaseCheckpoint", { leaseCheckpoint: { checkpoints } });
+    cluster.save();
+    cluster.restart();
+    assert.deepEqual(keysOf(cluster), ["a"]);
+    assert.deepEqual(cluster.machine.leases.get(7n), {
+      id: 7n,
+      ttl: 60,
+      remainingTtl: 20,
+      grantedAt: 1,
+    });
+  });
+});
+
+const clockOf = ({ machine }: Cluster): LeaseClock => new LeaseClock(machine.leases);
+
+describe("the leader's clock", () => {
+  it("tells what is left, and which leases are over", () => {
+    const clock = clockOf(withLease());
+    clock.promote(1000);
+    assert.deepEqual([clock.remaining(7n, 1000), clock.remaining(7n, 60_500)], [60, 0]);
+    assert.deepEqual(clock.expired(60_999), []);
+    assert.deepEqual(clock.expired(61_000), [7n]);
+    assert.equal(clock.remaining(7n, 61_000), -1);
+  });
+
+  it("gives a renewed lease its whole time, and renews none that is over", () => {
+    const clock = clockOf(withLease());
+    clock.promote(0);
+    assert.deepEqual(clock.renew(7n, 50_000), {
+      kind: "ok",
+      value: { ttl: 60, checkpoint: undefined },
+    });
+    assert.deepEqual(clock.expired(109_999), []);
+    const late = clock.renew(7n, 110_000);
+    assert.ok(late.kind === "refused" && late.error.code === "LEASE_NOT_FOUND");
+  });
+
+  it("knows nothing while another leads", () => {
+    const clock = clockOf(withLease());
+    assert.deepEqual([clock.remaining(7n, 0), clock.expired(1e9)], [-1, []]);
+    const refusal = clock.renew(7n, 0);
+    assert.ok(refusal.kind === "refused" && refusal.error.code === "NOT_LEADER");
+  });
+
+  it("hands what is left of a long lease to the next leader, until it is renewed", () => {
+    const cluster = withLease(1000);
+    const clock = clockOf(cluster);
+    clock.promote(0);
+    assert.deepEqual(clock.checkpoints(299_999), []);
+    const checkpoints = clock.checkpoints(300_000);
+    assert.deepEqual(checkpoints, [{ id: 7n, remainingTtl: 700n }]);
+    cluster.do("leaseCheckpoint", { leaseCheckpoint: { checkpoints } });
+    const next = clockOf(cluster);
+    next.promote(400_000);
+    assert.equal(next.remaining(7n, 400_000), 700);
+    const renewal = next.renew(7n, 400_000);
+    assert.ok(renewal.kind === "ok");
+    assert.deepEqual(renewal.value, { ttl: 1000, checkpoint: { id: 7n, remainingTtl: 0n } });
+    assert.equal(next.remaining(7n, 400_000), 1000);
+  });
+
+  it("undoes a checkpoint that is still on its way when the lease is renewed", () => {
+    const clock = clockOf(withLease(1000));
+    clock.promote(0);
+    assert.equal(clock.checkpoints(300_000).length, 1);
+    const renewal = clock.renew(7n, 300_001);
+    assert.ok(renewal.kind === "ok");
+    assert.deepEqual(renewal.value.checkpoint, { id: 7n, remainingTtl: 0n });
+  });
+
+  it("begins a lease that was granted meanwhile when it first hears of it", () => {
+    const cluster = withLease();
+    const clock = clockOf(cluster);
+    clock.promote(0);
+    cluster.do("leaseGrant", aGrant(8, 5));
+    assert.deepEqual(clock.expired(1000), []);
+    assert.deepEqual(clock.expired(6000), [8n]);
+  });
+});

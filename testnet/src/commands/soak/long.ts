@@ -1,0 +1,30 @@
+/** The long form of every test that has a short one for CI (`chain/test/sized.ts`). */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline/promises";
+import { fileURLToPath } from "node:url";
+import type { SoakOptions, SoakReport } from "../soak.ts";
+
+const root = fileURLToPath(new URL("../../../../", import.meta.url));
+
+export async function soakLong({ say }: SoakOptions): Promise<SoakReport> {
+  const files = globSync("*/test/**/*.test.ts", { cwd: root }).filter((path) =>
+    readFileSync(join(root, path), "utf8").includes('/sized.ts";'),
+  );
+  const mocha = ["node_modules/mocha/bin/mocha.js", "--parallel", "--jobs=2"];
+  const child = spawn(process.execPath, [...mocha, ...files], {
+    cwd: root,
+    env: { ...process.env, PYRALOG_LONG: "1" },
+    stdio: ["ignore", "pipe", "inherit"],
+  });
+  const closed = once(child, "close");
+  let counts = "no test ran";
+  for await (const line of createInterface({ input: child.stdout })) {
+    if (line.startsWith("tests: ")) counts = `${files.length} files, ${line}`;
+    say(line);
+  }
+  const [code] = await closed;
+  return { seeds: "fixed", counts, failures: code === 0 ? [] : ["a test failed"] };
+}

@@ -1,0 +1,68 @@
+/** What a node answers about contracts: code, calls, and what a transaction would take. */
+import { defined } from "@pyralog/chain/base";
+import { contractQueryWires } from "../contract-wires.ts";
+import { queryApp } from "../query-app.ts";
+import type { Rpc } from "../rpc.ts";
+
+export interface ContractCall {
+  /** Empty where nobody in particular asks. */
+  readonly from: Uint8Array;
+  /** Empty where a contract is made. */
+  readonly to: Uint8Array;
+  readonly data: Uint8Array;
+  readonly value: bigint;
+}
+
+export interface ContractTerms {
+  /** The number that Ethereum's transactions name. */
+  readonly chainId: bigint;
+  readonly blockGas: bigint;
+  /** Of a unit of Ethereum's gas. */
+  readonly gasPrice: bigint;
+}
+
+const path = (method: string): string => `/pyralog.evm.v1.Query/${method}`;
+const { Account, Call, Estimate, Header, Params } = contractQueryWires;
+/** Its place in an Ethereum header (EIP-1559). */
+const baseFeeField = 15;
+
+/** No code where no contract is. */
+export function fetchContract(
+  rpc: Rpc,
+  address: Uint8Array,
+): Promise<{ readonly nonce: bigint; readonly code: Uint8Array }> {
+  return queryApp(rpc, { path: path("Account"), method: Account, request: { address } });
+}
+
+/** A failure is an answer too: its `error` is not empty. */
+export function callContract(
+  rpc: Rpc,
+  call: ContractCall,
+): Promise<{ readonly returned: Uint8Array; readonly error: string }> {
+  return queryApp(rpc, { path: path("Call"), method: Call, request: requestOf(call) });
+}
+
+/** The least gas with which it succeeds now, or why it would fail. */
+export function estimateContract(
+  rpc: Rpc,
+  call: ContractCall,
+): Promise<{ readonly gas: bigint; readonly returned: Uint8Array; readonly error: string }> {
+  return queryApp(rpc, { path: path("Estimate"), method: Estimate, request: requestOf(call) });
+}
+
+/** As of the block before that height: nodes that are one behind know it as well. */
+export async function fetchContractTerms(rpc: Rpc, height: bigint): Promise<ContractTerms> {
+  const request = { height: height === 0n ? 0n : height - 1n };
+  const [{ chainId, blockGas }, { rlp }, { decodeRlp, hexlify }] = await Promise.all([
+    queryApp(rpc, { path: path("Params"), method: Params, request: {} }),
+    queryApp(rpc, { path: path("Header"), method: Header, request }),
+    import("ethers"),
+  ]);
+  const fields = decodeRlp(hexlify(rlp));
+  const baseFee = defined(fields[baseFeeField], "a header names its base fee");
+  return { chainId, blockGas, gasPrice: BigInt(String(baseFee)) };
+}
+
+function requestOf(call: ContractCall): ReturnType<typeof Call.request.empty> {
+  return { ...call, value: call.value.toString(), gas: 0n, price: "0" };
+}
