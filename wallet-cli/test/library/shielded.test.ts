@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { mock } from "node:test";
 import { afterEach, beforeEach, describe, it } from "mocha";
+import { ClientError } from "@pyralog/wallet-cli/client";
 import { parseAmount } from "../../src/library/amounts.ts";
 import type { Client, ShieldedAccount } from "../../src/library/client.ts";
 import { createClient } from "../../src/library/create-client.ts";
@@ -16,6 +18,7 @@ const fee = parseAmount("0.0005pyr");
 describe("private payments in pyralog-network/client", () => {
   let cacheDirectory = "";
   let chain: FakeChain;
+  let pool: FakePool;
   let client: Client;
   let bobInPublic: Account;
   let alice: ShieldedAccount;
@@ -24,7 +27,8 @@ describe("private payments in pyralog-network/client", () => {
   beforeEach(async () => {
     cacheDirectory = mkdtempSync(join(tmpdir(), "pyralog-cache-"));
     chain = new FakeChain();
-    client = await createClient(new FakePool(chain), standInProver);
+    pool = new FakePool(chain);
+    client = await createClient(pool, standInProver);
     const aliceInPublic = await accountFromPhrase(createPhrase());
     bobInPublic = await accountFromPhrase(createPhrase());
     chain.fund(aliceInPublic.address, 10n * pyr);
@@ -32,7 +36,10 @@ describe("private payments in pyralog-network/client", () => {
     bob = await client.shielded(bobInPublic, { cacheDirectory });
   });
 
-  afterEach(() => rmSync(cacheDirectory, { recursive: true }));
+  afterEach(() => {
+    mock.restoreAll();
+    rmSync(cacheDirectory, { recursive: true });
+  });
 
   it("deposits, pays and withdraws, with a scan for each account in the cache", async () => {
     await alice.deposit(5n * pyr);
@@ -58,6 +65,27 @@ describe("private payments in pyralog-network/client", () => {
     for (const amount of [pyr, pyr, pyr]) await alice.deposit(amount);
     await alice.pay({ to: bob.address, amount: 3n * pyr - 2n * fee });
     assert.deepEqual([await alice.balance(), await bob.balance()], [0n, 3n * pyr - 2n * fee]);
+  });
+
+  it("tells a pending merge, after which nothing was paid, from a pending payment", async () => {
+    for (const amount of [pyr, pyr, pyr]) await alice.deposit(amount);
+    const call = pool.call.bind(pool);
+    let nowMs = 0;
+    mock.method(performance, "now", () => nowMs);
+    const hiding = mock.method(pool, "call", (...args: Parameters<typeof call>) => {
+      if (args[0] !== "tx") return call(...args);
+      nowMs += 61_000;
+      return Promise.reject(new ClientError({ code: "RPC_REFUSED", message: "tx not found" }));
+    });
+    const payment = { to: bob.address, amount: 2n * pyr + 1n };
+    await assert.rejects(alice.pay(payment), { code: "MERGE_NOT_FINAL" });
+    assert.equal(await bob.balance(), 0n);
+    const [pending] = await Promise.allSettled([alice.pay(payment)]);
+    assert.ok(pending.status === "rejected");
+    assert.equal(pending.reason.code, "NOT_FINAL");
+    hiding.mock.restore();
+    await client.wait(pending.reason.facts.hash);
+    assert.equal(await bob.balance(), payment.amount);
   });
 
   it("refuses bad input before anything is sent", async () => {
