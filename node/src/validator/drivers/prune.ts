@@ -26,10 +26,19 @@ export async function prune(
   const wanted = height - BigInt(kept) + 1n;
   const unpunishable = height - evidence.maxAgeNumBlocks;
   const reach = blockStore.base + prunedAtOnceMax;
-  const retain = [unpunishable, reach].reduce((least, at) => (at < least ? at : least), wanted);
-  if (retain < blockStore.base + pruneInterval) return;
-  const newest = await blockStore.loadMeta(createHeight(retain - 1n));
-  if (newest === undefined || time - newest.header.time <= evidence.maxAgeDuration) return;
+  let highest = [unpunishable, reach].reduce((least, at) => (at < least ? at : least), wanted);
+  const isExpiredBelow = async (first: bigint): Promise<boolean> => {
+    const newest = await blockStore.loadMeta(createHeight(first - 1n));
+    return newest !== undefined && time - newest.header.time > evidence.maxAgeDuration;
+  };
+  let retain = blockStore.base + pruneInterval;
+  if (highest < retain || !(await isExpiredBelow(retain))) return;
+  // Block times rise with the height, so bisection finds the last block that is old enough.
+  while (retain < highest) {
+    const middle = (retain + highest + 1n) / 2n;
+    if (await isExpiredBelow(middle)) retain = middle;
+    else highest = middle - 1n;
+  }
   await blockStore.prune(createHeight(retain));
   await stateStore.prune(createHeight(retain));
 }

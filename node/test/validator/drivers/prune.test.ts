@@ -18,6 +18,8 @@ async function baseAfter(options: {
   readonly maxAgeNumBlocks: bigint;
   /** Whether the blocks are older in time than evidence may be. */
   readonly old: boolean;
+  /** Blocks are one nanosecond apart. */
+  readonly maxAgeDuration?: bigint;
 }): Promise<bigint> {
   const world = new SimWorld({ seed: 1 });
   const ports = world.boot("node");
@@ -26,7 +28,7 @@ async function baseAfter(options: {
     const stateStore = await StateStore.open(ports.table("chain"), "s/");
     for (const block of blocks) await blockStore.saveBlock(block);
     const { header } = defined(blocks.at(-1), "there are blocks").block;
-    const maxAgeDuration = 1_000_000n;
+    const { maxAgeDuration = 1_000_000n } = options;
     await prune(
       { blockStore, stateStore },
       {
@@ -49,5 +51,10 @@ describe("pruning", () => {
   it("keeps every block that evidence may still be about, by number and by time", async () => {
     assert.equal(await baseAfter({ kept: 10, maxAgeNumBlocks: 120n, old: true }), 180n);
     assert.equal(await baseAfter({ kept: 10, maxAgeNumBlocks: 120n, old: false }), 1n);
+  });
+
+  it("removes the blocks that are old enough where younger ones have to stay", async () => {
+    const options = { kept: 10, maxAgeNumBlocks: 10n, old: false, maxAgeDuration: 130n };
+    assert.equal(await baseAfter(options), 170n);
   });
 });
