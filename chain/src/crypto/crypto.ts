@@ -2,13 +2,7 @@ import { assert } from "#base";
 import { CryptoError } from "./crypto-error.ts";
 import { keccak256, sha256 } from "./hash.ts";
 import { createSealer, type BoxLibrary, type Sealer } from "./sealer.ts";
-import { acceptsZip215 } from "./zip215.ts";
-
-export interface SignedMessage {
-  readonly publicKey: Uint8Array;
-  readonly message: Uint8Array;
-  readonly signature: Uint8Array;
-}
+import { acceptsZip215, type SignedMessage } from "./zip215.ts";
 
 export interface SignedDigest {
   readonly publicKey: Uint8Array;

@@ -6,7 +6,8 @@
  */
 export { ed25519Address, ethAddress, secp256k1Address } from "./address.ts";
 export { Bech32Error, bech32FromBytes, bytesFromBech32, type Bech32ErrorCode } from "./bech32.ts";
-export type { Crypto, SignedDigest, SignedMessage } from "./crypto.ts";
+export type { SignedMessage } from "./zip215.ts";
+export type { Crypto, SignedDigest } from "./crypto.ts";
 export { CryptoError, type CryptoErrorCode } from "./crypto-error.ts";
 export { DigestArea, keccak256, ripemd160, sha256, sha256Text, sha512 } from "./hash.ts";
 export { createNativeCipher, createNativeCrypto, type Cipher } from "./native.ts";

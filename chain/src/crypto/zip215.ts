@@ -1,5 +1,10 @@
 import { ed25519 } from "@noble/curves/ed25519.js";
-import type { SignedMessage } from "./crypto.ts";
+
+export interface SignedMessage {
+  readonly publicKey: Uint8Array;
+  readonly message: Uint8Array;
+  readonly signature: Uint8Array;
+}
 
 /**
  * The exact judge (https://zips.z.cash/zip-0215): encodings of points may be non-canonical, s must

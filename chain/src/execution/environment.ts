@@ -5,18 +5,19 @@
 import type { Crypto } from "#crypto";
 import type { Height, Time } from "#types";
 import { Addresses, moduleAddress } from "./module/addresses.ts";
-import type { BlockServices } from "./block/block-run.ts";
 import type { IsIndexed } from "./module/events.ts";
 import { gasPriceOf, pricesAsked, type GasPrices } from "./tx/gas-price.ts";
 import type { ChainIdentity } from "./module/identity.ts";
-import type { Keepers } from "./module/keepers.ts";
 import { limits } from "./limits.ts";
-import type { BlockFacts, Module, QueryMethod } from "./module/module.ts";
+import type { BlockFacts } from "./module/context.ts";
+import type { Module, QueryMethod, Invariant } from "./module/module.ts";
 import { nodeQueries } from "./query/node-queries.ts";
 import { Runner } from "./tx/runner.ts";
 import { TransactionCache } from "./tx/transaction-cache.ts";
 import type { ModuleVersions, Network, Upgrade } from "./module/upgrades.ts";
 import type { Verdicts } from "./tx/verdicts.ts";
+import type { MessageTypes } from "./module/handler-context.ts";
+import type { Keepers } from "./module/keepers.ts";
 
 /** One node's own choices; none of them changes a byte of the chain. */
 export interface NodeOptions {
@@ -30,15 +31,6 @@ export interface NodeOptions {
   readonly upgrades?: readonly Upgrade[];
 }
 
-/** What the application is made of at one height, whoever runs it: the same on every node. */
-export interface Composition {
-  /** In the order in which genesis runs. */
-  readonly modules: readonly Module[];
-  readonly keepers: Keepers;
-  /** The module account that fees go to. */
-  readonly feeCollector: string;
-}
-
 export interface ExecutionOptions {
   readonly network: Network;
   readonly crypto: Crypto;
@@ -47,6 +39,17 @@ export interface ExecutionOptions {
 
 export interface EnvironmentOptions extends ExecutionOptions {
   readonly verdicts: Verdicts;
+}
+
+export interface BlockServices {
+  readonly runner: Runner;
+  readonly keepers: Keepers;
+  readonly modules: readonly Module[];
+  readonly types: MessageTypes;
+  readonly isIndexed: IsIndexed;
+  readonly invariants: readonly Invariant[];
+  /** Whether those over the whole state are checked too. */
+  readonly areAllChecked: boolean;
 }
 
 export class Environment {

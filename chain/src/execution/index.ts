@@ -38,7 +38,8 @@ export {
   decimalOne,
   decimalToText,
 } from "./module/decimals.ts";
-export type { Composition, NodeOptions } from "./environment.ts";
+export type { Composition } from "./module/upgrades.ts";
+export type { NodeOptions } from "./environment.ts";
 export { Events } from "./module/events.ts";
 export { gasCosts, GasMeter } from "./state/gas.ts";
 export { gasPricesFromText, isEnough, requiredFees, type GasPrices } from "./tx/gas-price.ts";
@@ -73,14 +74,12 @@ export {
   type Upgrade,
   type UpgradeKeeper,
 } from "./module/upgrades.ts";
+export type { AdmissionTerms, BlockFacts, Context } from "./module/context.ts";
 export {
   defineMessage,
   defineQuery,
   defineWalkingQuery,
-  type AdmissionTerms,
   type BlockContext,
-  type BlockFacts,
-  type Context,
   type GenesisContext,
   type Invariant,
   type MessageType,

@@ -8,7 +8,7 @@ import { latin1FromBytes, type Work } from "#base";
 import type { BlockRun } from "./block/block-run.ts";
 import { limits } from "./limits.ts";
 import type { HashedTx } from "./tx/transaction-cache.ts";
-import type { Transaction } from "./tx/transaction.ts";
+import type { Transaction } from "./tx/admission.ts";
 
 /** What this node's earlier proposals learned of a transaction that still waits. */
 interface Seen {

@@ -1,9 +1,9 @@
 import { createPrng, type Prng } from "#base";
-import type { InputBody, Timeouts } from "#consensus";
-import type { GossipInput, GossipLimits } from "#gossip";
-import type { SyncInput } from "#sync";
+import type { Timeouts } from "#consensus";
+import type { GossipLimits } from "#gossip";
 import { someValidators, type Validators } from "../consensus/some-validators.ts";
 import { GossipNode } from "./gossip-node.ts";
+import type { Sent, NodeEvent } from "./node-event.ts";
 
 export interface NetworkOptions {
   readonly nodes: number;
@@ -20,21 +20,6 @@ export interface NetworkOptions {
   /** Validators that run no node. */
   readonly absent?: readonly number[];
 }
-
-type Channel = "consensus" | "sync";
-
-export interface Sent {
-  readonly channel: Channel;
-  readonly to: number;
-  readonly bytes: Uint8Array;
-}
-
-/** What comes to a node at some time. Ticks and frames get that time when they do. */
-export type NodeEvent =
-  | { readonly kind: "frame"; readonly from: number; readonly sent: Sent }
-  | { readonly kind: "engine"; readonly input: InputBody }
-  | { readonly kind: "gossip"; readonly input: GossipInput }
-  | { readonly kind: "sync"; readonly input: SyncInput };
 
 interface Timed {
   readonly atMs: number;

@@ -25,7 +25,7 @@ import {
 } from "#types";
 import { aBlock } from "../consensus/a-block.ts";
 import { chainId, genesisTime, type Validators } from "../consensus/some-validators.ts";
-import type { NodeEvent, Sent } from "./gossip-network.ts";
+import type { NodeEvent, Sent } from "./node-event.ts";
 
 export interface NodeOptions {
   readonly index: number;

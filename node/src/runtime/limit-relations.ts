@@ -1,5 +1,6 @@
 /** How the bounds of different parts stand to one another: each a claim, and whether it holds. */
 import type { Limits } from "./limits-table.ts";
+import { assert } from "@pyralog/chain/base";
 
 export type Relation = readonly [claim: string, holds: boolean];
 
@@ -10,6 +11,11 @@ const wrapBytes = 8 * 1024;
 const mebibyte = 1024 * 1024;
 /** What a node may hold for others besides its own chain, pool and caches. */
 const strangersBytesMax = 3072 * mebibyte;
+
+/** @throws AssertionFailure that names the relation which does not hold. */
+export function assertLimits(limits: Limits): void {
+  for (const [claim, holds] of relations(limits)) assert(holds, claim);
+}
 
 export function relations(limits: Limits): readonly Relation[] {
   return [

@@ -1,9 +1,8 @@
 /**
- * Every bound of a node in one table, wherever it is declared, and how the bounds of different
- * parts stand to one another. Each part asserts its own relations when loaded;
- * those between parts are asserted here, before a node starts. `node/docs/limits.md` shows them.
+ * Every bound of a node in one table, wherever it is declared. Each part asserts its own
+ * relations when loaded; those between parts are asserted by `limit-relations.ts`, before a node
+ * starts. `node/docs/limits.md` shows them.
  */
-import { assert } from "@pyralog/chain/base";
 import { consensusLimits } from "@pyralog/chain/consensus";
 import { createRelayLimits, evidenceLimits } from "@pyralog/chain/evidence";
 import { executionLimits } from "@pyralog/chain/execution";
@@ -29,7 +28,6 @@ import { memberWireLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
 import { storageLimits } from "#storage";
-import { relations } from "./limit-relations.ts";
 
 /** What an operator's settings change of the defaults. */
 export interface LimitChanges {
@@ -77,9 +75,4 @@ export function createLimits(changes: LimitChanges = {}): Limits {
     "chain/mempool": createMempoolLimits(changes.mempool),
     "node/io": { ...wireLimitsDefault, ...changes.wire },
   };
-}
-
-/** @throws AssertionFailure that names the relation which does not hold. */
-export function assertLimits(limits: Limits): void {
-  for (const [claim, holds] of relations(limits)) assert(holds, claim);
 }

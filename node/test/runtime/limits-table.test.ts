@@ -3,8 +3,8 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { format } from "prettier";
 import { describe, it } from "mocha";
 import { AssertionFailure } from "@pyralog/chain/base";
-import { heldForOthers, relations } from "../../src/runtime/limit-relations.ts";
-import { assertLimits, createLimits, type Limits } from "../../src/runtime/limits-table.ts";
+import { heldForOthers, relations, assertLimits } from "../../src/runtime/limit-relations.ts";
+import { createLimits, type Limits } from "../../src/runtime/limits-table.ts";
 
 const path = new URL("../../docs/limits.md", import.meta.url);
 const settingsMax = { mempool: { txsMax: 8192 }, wire: { inboundMax: 64 } };

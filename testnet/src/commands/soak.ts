@@ -21,21 +21,7 @@ import { soakSimulator } from "./soak/sim.ts";
 import { soakStake } from "./soak/stake.ts";
 import { soakSync } from "./soak/sync.ts";
 import { soakTwins } from "./soak/twins.ts";
-
-export interface SoakOptions {
-  readonly seed: number;
-  readonly say: (line: string) => void;
-  /** Of a suite that goes through its cases again and again: how often. */
-  readonly rounds?: number;
-}
-
-export interface SoakReport {
-  /** As the ledger names them: one, or from–to. */
-  readonly seeds: string;
-  readonly counts: string;
-  /** What did not hold; empty where everything did. */
-  readonly failures: readonly string[];
-}
+import type { SoakOptions, SoakReport } from "./soak/suite.ts";
 
 type Suite = (options: SoakOptions) => Promise<SoakReport>;
 

@@ -25,13 +25,8 @@ export {
 export { deeds } from "./churn.ts";
 export { contractDeeds } from "./contracts/index.ts";
 export { faultKinds, isFaultKind, type FaultKind } from "./faults/index.ts";
-export {
-  describeOptions,
-  drawOptions,
-  fastTimeouts,
-  type FixedOptions,
-  type SeedOptions,
-} from "./options.ts";
+export { fastTimeouts } from "./timeouts.ts";
+export { describeOptions, drawOptions, type FixedOptions, type SeedOptions } from "./options.ts";
 export {
   exploreTwins,
   schedulesCount,

@@ -30,7 +30,7 @@ import { StorageError } from "@pyralog/node/storage";
 import { Violation } from "#checkers";
 import { createLiarWire, type LiarOptions } from "./byzantine/index.ts";
 import { coinsOf, lastDecided, stakesOf } from "./node-contents.ts";
-import { fastTimeouts, type SimTimeouts } from "./options.ts";
+import { fastTimeouts, type SimTimeouts } from "./timeouts.ts";
 import type { Crash, SimPorts, SimWorld, SparseBytes } from "./ports/index.ts";
 import { simChainId, validatorSecret } from "./sim-genesis.ts";
 import { withVoteExtensions } from "./vote-extensions.ts";

@@ -8,36 +8,20 @@ import type { StateReader } from "#merkle";
 import type { ChainEvent, ConsensusParams, Height, TxResult, ValidatorUpdate } from "#types";
 import { ProofsOwed, type LoudFailure, type OwedProof } from "#abci";
 import { runBlockWork } from "./block-work.ts";
-import type { Environment } from "../environment.ts";
-import { Events, type IsIndexed } from "../module/events.ts";
+import type { Environment, BlockServices } from "../environment.ts";
+import { Events } from "../module/events.ts";
 import { GasMeter } from "../state/gas.ts";
-import { HandlerContext, type MessageTypes } from "../module/handler-context.ts";
+import { HandlerContext } from "../module/handler-context.ts";
 import { limits } from "../limits.ts";
 import type { Keepers } from "../module/keepers.ts";
-import type {
-  BlockContext,
-  BlockFacts,
-  Invariant,
-  InvariantView,
-  Module,
-} from "../module/module.ts";
+import type { BlockFacts } from "../module/context.ts";
+import type { BlockContext, Invariant, InvariantView } from "../module/module.ts";
 import { Overlay } from "../state/overlay.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { failed, noGas } from "../tx/results.ts";
-import type { Ran, Runner, TxLimits } from "../tx/runner.ts";
+import type { Ran, TxLimits } from "../tx/runner.ts";
 import { Store } from "../state/store.ts";
 import type { HashedTx } from "../tx/transaction-cache.ts";
-
-export interface BlockServices {
-  readonly runner: Runner;
-  readonly keepers: Keepers;
-  readonly modules: readonly Module[];
-  readonly types: MessageTypes;
-  readonly isIndexed: IsIndexed;
-  readonly invariants: readonly Invariant[];
-  /** Whether those over the whole state are checked too. */
-  readonly areAllChecked: boolean;
-}
 
 /** Where the block comes from: what its modules' own work looks at. */
 export type BlockOrigin = Pick<BlockContext, "proposer" | "lastCommit" | "misbehavior" | "appHash">;

@@ -1,7 +1,7 @@
 import { equalBytes } from "#base";
 import type { Address } from "#types";
 import { moduleAddress } from "./addresses.ts";
-import type { Context } from "./module.ts";
+import type { Context } from "./context.ts";
 import { TxError, type Refusal } from "./refusals.ts";
 
 /** Who may change parameters: the governance account, for which nobody holds a key. */

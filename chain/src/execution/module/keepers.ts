@@ -9,7 +9,8 @@ import type { AccountKey } from "../tx/account-key.ts";
 import type { Coin, Coins } from "./coins.ts";
 import type { GenesisNode } from "../genesis/genesis-node.ts";
 import type { ChainIdentity } from "./identity.ts";
-import type { Context, ModuleAccountDefinition } from "./module.ts";
+import type { Context } from "./context.ts";
+import type { ModuleAccountDefinition } from "./module.ts";
 import type { Store } from "../state/store.ts";
 
 export interface Account {

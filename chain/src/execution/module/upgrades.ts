@@ -5,10 +5,10 @@
  */
 import type { StateReader } from "#merkle";
 import type { Height } from "#types";
-import type { Composition } from "../environment.ts";
 import type { GenesisNode } from "../genesis/genesis-node.ts";
-import type { IdentityKeeper } from "./keepers.ts";
+import type { IdentityKeeper, Keepers } from "./keepers.ts";
 import type { Store } from "../state/store.ts";
+import type { Module } from "./module.ts";
 
 /** The modules that a chain has, by name, each in which version. */
 export type ModuleVersions = ReadonlyMap<string, number>;
@@ -16,6 +16,15 @@ export type ModuleVersions = ReadonlyMap<string, number>;
 export interface Upgrade {
   readonly name: string;
   readonly height: Height;
+}
+
+/** What the application is made of at one height, whoever runs it: the same on every node. */
+export interface Composition {
+  /** In the order in which genesis runs. */
+  readonly modules: readonly Module[];
+  readonly keepers: Keepers;
+  /** The module account that fees go to. */
+  readonly feeCollector: string;
 }
 
 /** What a program can run, whichever chain it meets. */

@@ -6,7 +6,7 @@ import { bytesFromText, concatBytes, emptyBytes, type Work } from "#base";
 import type { ProofOp, QueryRequest, QueryResponse } from "#abci";
 import type { CommittedState, VersionedState } from "#merkle";
 import { createHeight, type Time } from "#types";
-import type { SequenceNext } from "../tx/ante.ts";
+import type { SequenceNext } from "../tx/admission.ts";
 import { freeStore } from "../block/block-run.ts";
 import type { Environment } from "../environment.ts";
 import type { Environments } from "../environments.ts";

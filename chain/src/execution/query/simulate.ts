@@ -7,10 +7,10 @@ import type { Work } from "#base";
 import { txMsgDataWire, txServiceWires } from "#codec";
 import type { CommittedState } from "#merkle";
 import { createAddress } from "#types";
-import type { SequenceNext } from "../tx/ante.ts";
+import type { SequenceNext } from "../tx/admission.ts";
 import { BlockRun, txLimits, type BlockOrigin } from "../block/block-run.ts";
 import type { Environment } from "../environment.ts";
-import type { BlockFacts } from "../module/module.ts";
+import type { BlockFacts } from "../module/context.ts";
 import { QueryError } from "./query-error.ts";
 import { hashTx } from "../tx/transaction-cache.ts";
 

@@ -4,7 +4,8 @@ import type { Environment } from "../environment.ts";
 import { Events } from "../module/events.ts";
 import { GasMeter } from "../state/gas.ts";
 import { HandlerContext } from "../module/handler-context.ts";
-import type { BlockFacts, Trial } from "../module/module.ts";
+import type { BlockFacts } from "../module/context.ts";
+import type { Trial } from "../module/module.ts";
 import { Overlay } from "../state/overlay.ts";
 import { Store } from "../state/store.ts";
 

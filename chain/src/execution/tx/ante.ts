@@ -5,63 +5,18 @@
  */
 import { base64FromBytes, bytesFromText, equalBytes } from "#base";
 import type { AuthParams } from "#codec";
-import type { Crypto } from "#crypto";
 import type { Address } from "#types";
 import { countKeys, equalKeys, type AccountKey } from "./account-key.ts";
 import { coinsToText, type Coins } from "../module/coins.ts";
 import { Events } from "../module/events.ts";
 import { isEnough, requiredFees, type GasPrices } from "./gas-price.ts";
-import type { Account, AccountKeeper, CoinKeeper } from "../module/keepers.ts";
+import type { Account } from "../module/keepers.ts";
 import { limits } from "../limits.ts";
-import type { Context } from "../module/module.ts";
-import type { Overlay } from "../state/overlay.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { countSigning, memberSignatures, signatureFault } from "./signatures.ts";
 import { sizeOnceSigned } from "./signed-size.ts";
 import type { Signer } from "./signer.ts";
-import type { Transaction } from "./transaction.ts";
-
-/** `simulate` needs neither signature nor fee, and still pays the gas of both checks. */
-export type AnteMode = "check" | "recheck" | "deliver" | "simulate";
-
-export interface AnteServices {
-  readonly accounts: AccountKeeper;
-  readonly coins: CoinKeeper;
-  readonly crypto: Crypto;
-  readonly feeCollector: Address;
-  /** The chain's price, for every block. */
-  readonly chainGasPrices: GasPrices;
-  /** This node's own prices, for its pool only. */
-  readonly gasPrices: GasPrices;
-  /** What follows from both: a fee that a simulated transaction does not name yet. */
-  readonly pricesOfPool: GasPrices;
-}
-
-/** The sequence that an account's next transaction must have. */
-export type SequenceNext = (address: Address) => bigint;
-
-export interface AnteRun {
-  readonly transaction: Transaction;
-  readonly context: Context;
-  readonly mode: AnteMode;
-  readonly services: AnteServices;
-  /** What the context's store writes to. */
-  readonly overlay: Overlay;
-  /** The most gas that one transaction may ask for in this block. */
-  readonly gasMax: bigint;
-  /** The most gas of a whole block. */
-  readonly blockGasMax: bigint;
-  /** As they stood before the block: a change takes effect with the next one. */
-  readonly params: AuthParams;
-  /** For who simulates: counting those that wait in the pool. */
-  readonly sequenceNext: SequenceNext | undefined;
-}
-
-/**
- * Lets a transaction in, having it pay for the place that it takes. Its writes stay when the
- * messages fail. @throws TxError; the caller takes the writes back.
- */
-export type Admission = (run: AnteRun) => void;
+import type { Transaction, AnteRun } from "./admission.ts";
 
 /** A signer with what the chain knows of it. */
 interface Signing {

@@ -7,7 +7,7 @@ import { coinsToText } from "../module/coins.ts";
 import type { Environment } from "../environment.ts";
 import { isPoison } from "../module/failures.ts";
 import { limits as executionLimits } from "../limits.ts";
-import type { BlockFacts } from "../module/module.ts";
+import type { BlockFacts } from "../module/context.ts";
 import { Overlay } from "../state/overlay.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { notRun, type Ran, type TxLimits } from "./runner.ts";

@@ -6,9 +6,10 @@
 import { equalBytes } from "#base";
 import type { Address } from "#types";
 import type { AccountKey } from "./account-key.ts";
-import { checkFee, checkForm, requireSignature, type Admission, type AnteRun } from "./ante.ts";
+import type { Admission, AnteRun } from "./admission.ts";
+import { checkFee, checkForm, requireSignature } from "./ante.ts";
 import { coinsToText } from "../module/coins.ts";
-import type { BoundMessage } from "../module/module.ts";
+import type { BoundMessage } from "../module/context.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import type { Signer } from "./signer.ts";
 

@@ -6,20 +6,20 @@ import { ok, refused, type Result, type Work } from "#base";
 import type { LoudFailure, OwedProof } from "#abci";
 import type { Any, AuthParams } from "#codec";
 import type { ChainEvent, TxResult } from "#types";
-import { runAnte, type AnteMode, type AnteServices, type SequenceNext } from "./ante.ts";
+import { runAnte } from "./ante.ts";
 import { Events, type IsIndexed } from "../module/events.ts";
 import { refusalFrom } from "../module/failures.ts";
 import { GasMeter } from "../state/gas.ts";
 import { HandlerContext, type MessageTypes } from "../module/handler-context.ts";
 import { limits as executionLimits } from "../limits.ts";
-import type { BlockFacts, BoundMessage, Context } from "../module/module.ts";
+import type { BlockFacts, BoundMessage, Context } from "../module/context.ts";
 import type { Overlay } from "../state/overlay.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { failed, formedResult, noGas, succeeded, type Gas } from "./results.ts";
 import { Store } from "../state/store.ts";
 import type { HashedTx, TransactionCache } from "./transaction-cache.ts";
-import type { Transaction } from "./transaction.ts";
-import type { FormedTransaction } from "./transaction-form.ts";
+import type { Transaction, AnteServices, SequenceNext } from "./admission.ts";
+import type { FormedTransaction, AnteMode } from "./transaction-form.ts";
 import type { Verdicts } from "./verdicts.ts";
 
 export interface RunnerServices {

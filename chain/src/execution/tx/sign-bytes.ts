@@ -3,7 +3,7 @@ import { bytesFromText, defined } from "#base";
 import { txWire, Writer, type CoinMessage } from "#codec";
 import { aminoJson, aminoNumber, aminoText, type AminoValue } from "./amino-json.ts";
 import { refusals, TxError } from "../module/refusals.ts";
-import type { Transaction } from "./transaction.ts";
+import type { Transaction } from "./admission.ts";
 
 export interface SignerFacts {
   readonly chainId: string;

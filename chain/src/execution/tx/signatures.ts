@@ -16,7 +16,7 @@ import { acceptsSignature } from "./accepts-signature.ts";
 import { countKeys, type AccountKey, type MultisigKey } from "./account-key.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { aminoSignBytes, directSignBytes, type SignerFacts } from "./sign-bytes.ts";
-import type { Transaction } from "./transaction.ts";
+import type { Transaction } from "./admission.ts";
 
 export interface SignatureClaim {
   readonly transaction: Transaction;

@@ -1,6 +1,7 @@
 import { txKey, txKeys } from "#types";
 import { limits } from "../limits.ts";
-import { decodeTransaction, type Transaction, type TransactionDecoder } from "./transaction.ts";
+import type { Transaction } from "./admission.ts";
+import { decodeTransaction, type TransactionDecoder } from "./transaction.ts";
 
 export interface HashedTx {
   readonly bytes: Uint8Array;

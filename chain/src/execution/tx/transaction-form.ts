@@ -5,12 +5,10 @@
 import type { FeeBid } from "#abci";
 import type { Work } from "#base";
 import type { Address } from "#types";
-import type { Admission, AnteMode } from "./ante.ts";
 import type { Coins } from "../module/coins.ts";
 import type { GasPrices } from "./gas-price.ts";
-import type { Context } from "../module/module.ts";
+import type { Context } from "../module/context.ts";
 import type { Overlay } from "../state/overlay.ts";
-import type { Transaction } from "./transaction.ts";
 
 export interface TransactionForm {
   /** Whether such a transaction can begin so. `TxRaw` begins with 0x0a. */
@@ -18,6 +16,9 @@ export interface TransactionForm {
   /** Reads it, and checks what no state can change. @throws TxError */
   readonly decode: (bytes: Uint8Array) => FormedTransaction;
 }
+
+/** `simulate` needs neither signature nor fee, and still pays the gas of both checks. */
+export type AnteMode = "check" | "recheck" | "deliver" | "simulate";
 
 /** What decides whether it is let in, beside the state. */
 export interface FormTerms {
@@ -65,31 +66,4 @@ export interface FormedTransaction {
   readonly admit: (context: Context, terms: FormTerms) => void;
   /** What it throws takes back all that it did. @yields while it waits */
   readonly execute: (ground: FormGround) => Work<FormOutcome>;
-}
-
-/** As the pool and the block see it. */
-export function transactionOf(bytes: Uint8Array, formed: FormedTransaction): Transaction {
-  const { sender, gasLimit, fee } = formed;
-  return {
-    bytes,
-    signatures: [],
-    messages: [],
-    memo: "",
-    timeoutHeight: 0n,
-    fee: { coins: fee, gasLimit, payer: sender, granterText: "" },
-    signers: [sender],
-    signerInfos: [],
-    extensionOptions: 0,
-    admission: admissionOf(formed),
-    isBeyondAmino: true,
-    formed,
-  };
-}
-
-function admissionOf(formed: FormedTransaction): Admission {
-  return ({ context, overlay, mode, blockGasMax, services }) => {
-    const { chainGasPrices, pricesOfPool } = services;
-    const gasPrices = mode === "deliver" ? chainGasPrices : pricesOfPool;
-    formed.admit(context, { overlay, mode, blockGasMax, gasPrices });
-  };
 }

@@ -20,46 +20,16 @@ import {
 import type { Crypto } from "#crypto";
 import type { Address } from "#types";
 import type { Addresses } from "../module/addresses.ts";
-import type { Admission } from "./ante.ts";
 import { someCoinsFromMessage, type Coins } from "../module/coins.ts";
 import { admissionOf } from "./lone-message.ts";
 import { limits } from "../limits.ts";
 import { bindMessage, type MessageTypes } from "../module/handler-context.ts";
-import type { BoundMessage } from "../module/module.ts";
+import type { BoundMessage } from "../module/context.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { Signer } from "./signer.ts";
-import { transactionOf, type FormedTransaction, type TransactionForm } from "./transaction-form.ts";
-
-interface Fee {
-  /** What is paid: without coins of zero, which may have been signed too. */
-  readonly coins: Coins;
-  readonly gasLimit: bigint;
-  readonly payer: Address;
-  readonly granterText: string;
-}
-
-/**
- * What a block needs of it. Thousands wait at a time, each for seconds, and the garbage collector
- * moves and marks all that hangs on them: what is asked for once is read from the bytes again.
- */
-export interface Transaction {
-  readonly bytes: Uint8Array;
-  readonly signatures: readonly Uint8Array[];
-  readonly messages: readonly BoundMessage[];
-  readonly memo: string;
-  readonly timeoutHeight: bigint;
-  readonly fee: Fee;
-  /** Whose signatures it needs: the messages' signers in order, then the fee payer. */
-  readonly signers: readonly Address[];
-  readonly signerInfos: readonly Signer[];
-  readonly extensionOptions: number;
-  /** In place of the account's ante chain, where the transaction brings its own. */
-  readonly admission: Admission | undefined;
-  /** Where it is no `TxRaw`. */
-  readonly formed: FormedTransaction | undefined;
-  /** Options or unknown fields that amino JSON cannot show to its signer. */
-  readonly isBeyondAmino: boolean;
-}
+import { transactionOf } from "./formed-transaction.ts";
+import type { TransactionForm } from "./transaction-form.ts";
+import type { Fee, Transaction } from "./admission.ts";
 
 export interface TransactionDecoder extends MessageTypes {
   readonly crypto: Crypto;

@@ -10,7 +10,7 @@ import {
   TransactionCache,
   type HashedTx,
 } from "../../../src/execution/tx/transaction-cache.ts";
-import type { Transaction } from "../../../src/execution/tx/transaction.ts";
+import type { Transaction } from "../../../src/execution/tx/admission.ts";
 
 const typeUrl = "/test.Msg";
 const wires = {

@@ -12,4 +12,5 @@ export type {
 } from "./chain-view.ts";
 export { createEthereumServer } from "./ethereum-server.ts";
 export { limits as ethereumLimits } from "./limits.ts";
-export { createEthereumView, type ViewBackend } from "./views/create-view.ts";
+export type { ViewBackend } from "./views/view-backend.ts";
+export { createEthereumView } from "./views/create-view.ts";

@@ -10,16 +10,44 @@ import {
 } from "./describe.ts";
 import type { Progress } from "./progress.ts";
 import { votersOf } from "./quorum.ts";
-import type { Raft } from "./raft.ts";
-import type { RaftLog } from "./raft-log.ts";
+import type { Tracker } from "./tracker.ts";
 import {
   messageType,
   type ConfChangeV2,
   type Entry,
   type EntryId,
   type Message,
+  type Role,
   type Snapshot,
 } from "./types.ts";
+
+/** What the texts read of `RaftLog` and `Raft`, which both import this file. */
+interface RaftLog {
+  readonly committed: number;
+  readonly applied: number;
+  readonly applying: number;
+  readonly unstable: {
+    readonly offset: number;
+    readonly offsetInProgress: number;
+    readonly entries: readonly Entry[];
+  };
+  firstIndex(): number;
+  lastEntryId(): EntryId;
+  term(index: number): number | undefined;
+}
+
+interface Raft {
+  readonly id: number;
+  readonly term: number;
+  readonly vote: number;
+  readonly lead: number;
+  readonly role: Role;
+  readonly transferee: number;
+  readonly electionElapsed: number;
+  readonly config: { readonly electionTick: number };
+  readonly log: RaftLog;
+  readonly tracker: Pick<Tracker, "membership">;
+}
 
 const place = ({ term, index }: EntryId): string => `[logterm: ${term}, index: ${index}]`;
 const snapshotPlace = ({ metadata }: Snapshot): string =>

@@ -2,7 +2,7 @@
 import { fork } from "node:child_process";
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const seedsCount = 200;
 const processesMax = 2;

@@ -3,7 +3,7 @@ import { createPrng } from "@pyralog/chain/base";
 import { homePaths } from "@pyralog/node/config";
 import { corruptNode, corruptOften, Signatures } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const cases = 2_000;
 const casesAtOnce = 100;

@@ -2,7 +2,7 @@
 import { createPrng } from "@pyralog/chain/base";
 import { crashAll, crashOne, Ring, type Cut, type Fleet } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const crashesOfAll = 20;
 const ringSize = 7;

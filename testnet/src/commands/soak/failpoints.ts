@@ -2,7 +2,7 @@
 import { createPrng } from "@pyralog/chain/base";
 import { crashAtAll, everyFailpoint } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const roundsAll = 10;
 const clusters = 4;

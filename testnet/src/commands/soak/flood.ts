@@ -1,7 +1,7 @@
 /** A minute of ten times what the chain can take, over RPC and p2p. */
 import { flood, floodGenesis, type FloodReport } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const seconds = 60;
 const timesMin = 10;

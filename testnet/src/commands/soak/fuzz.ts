@@ -1,7 +1,7 @@
 /** Every fuzz target for minutes, one after the other, each in a process of its own. */
 import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const targets = ["tx", "rpc", "websocket", "p2p", "wal", "genesis", "evidence", "ethereum"];
 const secondsEach = 180;

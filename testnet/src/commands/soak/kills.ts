@@ -1,7 +1,7 @@
 /** More than 200 kill -9 under load, and how soon the network and the killed go on. */
 import { crashOften } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const crashes = { anyone: 60, proposer: 40, everyone: 30 };
 /** timeout_commit and timeout_propose as by default, and a second more. */

@@ -11,7 +11,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createPrng } from "@pyralog/chain/base";
 import { Fleet, PowerCuts } from "#scenarios";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const cuts = 50;
 const imageBytes = "512M";

@@ -4,7 +4,7 @@ import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Yardstick } from "#processes";
 import { Tally, type SeedReport } from "#simulator";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const seedsMin = 500;
 const hoursMin = 100;

@@ -1,7 +1,7 @@
 /** A validator that is ten thousand blocks behind. */
 import { farBehind } from "#scenarios";
 import { onFleet } from "./on-fleet.ts";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const blocks = 10_000;
 

@@ -5,7 +5,7 @@
  */
 import { createPrng } from "@pyralog/chain/base";
 import { exploreTwins, schedulesCount, type TwinsOptions, type TwinsReport } from "#simulator";
-import type { SoakOptions, SoakReport } from "../soak.ts";
+import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const validators = [0, 1, 2, 3];
 const pairs = validators.flatMap((one) =>

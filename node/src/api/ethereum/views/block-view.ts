@@ -6,7 +6,7 @@ import { limits as ethereumLimits } from "../limits.ts";
 import { questionWires } from "../wires.ts";
 import type { ChainView, HeightsFound, LogHeights } from "../chain-view.ts";
 import { ask, type Query } from "./ask.ts";
-import type { ViewBackend } from "./create-view.ts";
+import type { ViewBackend } from "./view-backend.ts";
 import { questionPath } from "./state-view.ts";
 
 export function createBlockView(backend: ViewBackend, query: Query): ChainView["blocks"] {

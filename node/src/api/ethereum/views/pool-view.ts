@@ -7,7 +7,7 @@ import type { Mempool, SentTx } from "@pyralog/chain/mempool";
 import { isEthereumTx } from "../transaction.ts";
 import type { ChainView, WaitingTx } from "../chain-view.ts";
 import { ask, type Query } from "./ask.ts";
-import type { ViewBackend } from "./create-view.ts";
+import type { ViewBackend } from "./view-backend.ts";
 
 /** What a unit of Ethereum's gas counts in the chain's. */
 const chainGasPerGas = 100n;

@@ -4,7 +4,7 @@ import { matchesQuery } from "@pyralog/chain/query";
 import { createHeight, txHash, type BlockResults, type ChainEvent } from "@pyralog/chain/types";
 import { finishLater, type ChainOptions } from "@pyralog/testnet/kit";
 import { ContractChain } from "../../../../../contracts/test/contract-chain.ts";
-import type { ViewBackend } from "../../../../src/api/ethereum/views/create-view.ts";
+import type { ViewBackend } from "../../../../src/api/ethereum/views/view-backend.ts";
 
 interface Stored {
   readonly txs: readonly Uint8Array[];

@@ -1,0 +1,15 @@
+/** What the views read from the node. */
+import type { Block, Height } from "@pyralog/chain/types";
+import type { Awaitable, RpcBackend } from "#api/comet";
+
+/** As much of the RPC's backend as is needed here. */
+export interface ViewBackend {
+  readonly blocks: Pick<RpcBackend["blocks"], "base" | "height"> & {
+    block(height: Height): Awaitable<Pick<Block, "txs"> | undefined>;
+  };
+  readonly states: Pick<RpcBackend["states"], "results">;
+  readonly index: Pick<RpcBackend["index"], "searchBlocks" | "searchTxs">;
+  readonly pool: Pick<RpcBackend["pool"], "submit">;
+  readonly application: Pick<RpcBackend["application"], "query">;
+  readonly node: Pick<RpcBackend["node"], "peers" | "subscribe" | "syncing">;
+}
