@@ -16,7 +16,7 @@ const program = new Command("pyralogd")
 program
   .command("init [moniker]")
   .description("create a node's home: settings, keys and a genesis file")
-  .option("--chain-id <id>", "begin a new chain of this one validator")
+  .option("--chain-id <id>", "start a new chain with this node as its only validator")
   .option("--genesis <file>", "join the chain of this genesis file")
   .action(async (moniker: string | undefined, own: { chainId?: string; genesis?: string }) => {
     print(await verbs.init({ home: home(), moniker: moniker ?? "node", ...own }));
@@ -39,7 +39,7 @@ start.action(async (values: Readonly<Record<string, string>>) => {
 
 program
   .command("status")
-  .description("ask the running node how it is")
+  .description("show the running node's status")
   .option("--node <url>", "the RPC to ask (default: the home's)")
   .action(async (own: { node?: string }) => print(await verbs.status({ home: home(), ...own })));
 
@@ -55,7 +55,7 @@ program
 
 program
   .command("show-agent")
-  .description("print who answers for the cluster: pyralog cluster agent $(pyralogd show-agent)")
+  .description("print the agent's address and key, for `pyralog cluster agent`")
   .action(async () => print(await verbs.showAgent(home())));
 
 const agent = program.command("agent").description("manage the keys of the cluster's agent");
@@ -75,14 +75,14 @@ program
   .command("config")
   .description("check the settings")
   .command("validate")
-  .description("name every mistake in settings, keys and genesis")
+  .description("report every mistake in settings, keys and genesis")
   .action(async () => print(await verbs.validateConfig(home())));
 
 program
   .command("genesis")
-  .description("look at genesis files")
+  .description("check genesis files")
   .command("validate [file]")
-  .description("say whether a chain can begin with a genesis file (default: the home's)")
+  .description("validate a genesis file (default: the home's)")
   .action(async (file: string | undefined) => {
     const named = file === undefined ? {} : { file };
     print(await verbs.validateGenesis({ home: home(), ...named }));
@@ -91,30 +91,30 @@ program
 program
   .command("export")
   .description("write the state of a stopped node as a genesis file for a new network")
-  .option("--height <height>", "the state that this height left (default: the latest)")
-  .option("--output <file>", "the file to make (default: standard output)")
+  .option("--height <height>", "export the state after this height (default: the latest)")
+  .option("--output <file>", "the output file (default: standard output)")
   .action(async (own: { height?: string; output?: string }) => {
     print(await verbs.exportState({ home: home(), ...own }));
   });
 
 program
   .command("upgrade")
-  .description("what the chain's operators agree on outside of it")
+  .description("upgrades that operators agree on off-chain")
   .command("plan <name>")
-  .description("write down the height of an upgrade, in a file that every node needs")
-  .requiredOption("--height <height>", "the first height that has what the upgrade brings")
+  .description("record an upgrade's height in config/upgrades.json, which every node needs")
+  .requiredOption("--height <height>", "the first height under the new rules")
   .action(async (name: string, own: { height: string }) => {
     print(await verbs.planUpgrade({ home: home(), name, ...own }));
   });
 
-const cluster = program.command("cluster").description("the machines that keep the same data");
+const cluster = program.command("cluster").description("manage the node's cluster");
 type ClusterOptions = Omit<verbs.MemberOptions, "home" | "verb" | "member">;
-const member = cluster.command("member").description("who belongs to the cluster");
+const member = cluster.command("member").description("manage the cluster's members");
 const memberVerbs = [
   ["list", "", "show all members"],
-  ["add", " <node>", "let NODE_ID@HOST:PORT join: it learns first"],
-  ["promote", " <member>", "give a member a vote that has caught up"],
-  ["remove", " <member>", "let a member go"],
+  ["add", " <node>", "add NODE_ID@HOST:PORT as a learner"],
+  ["promote", " <member>", "promote a learner that has caught up to a voting member"],
+  ["remove", " <member>", "remove a member"],
 ] as const;
 for (const [verb, argument, about] of memberVerbs) {
   const command = atDataPort(member.command(verb + argument))
@@ -126,11 +126,11 @@ for (const [verb, argument, about] of memberVerbs) {
     print(await verbs.changeMembers({ home: home(), verb, member: named, ...own }));
   });
 }
-const partition = cluster.command("partition").description("which keys are kept apart");
+const partition = cluster.command("partition").description("manage the cluster's partitions");
 const partitionVerbs = [
-  ["list", "", "show all partitions, and who leads them"],
-  ["split", " <key>", "give the keys from this one on a partition of their own"],
-  ["move-leader", " <partition> <member>", "let another member lead a partition"],
+  ["list", "", "show all partitions and their leaders"],
+  ["split", " <key>", "start a new partition at this key"],
+  ["move-leader", " <partition> <member>", "transfer a partition's leadership"],
 ] as const;
 for (const [verb, named, about] of partitionVerbs) {
   const command = atDataPort(partition.command(verb + named))
@@ -144,7 +144,7 @@ for (const [verb, named, about] of partitionVerbs) {
 cluster
   .command("restore <file>")
   .description("make a new cluster of this node from a file of `etcdctl snapshot save`")
-  .option("--replace", "let the data go that is there")
+  .option("--replace", "replace the existing data")
   .option("--min-id-epoch <number>", "the lowest epoch for ids, as the last restore printed it")
   .action(async (file: string, own: { replace?: boolean; minIdEpoch?: string }) => {
     print(await verbs.restoreCluster({ home: home(), file, ...own }));
@@ -165,12 +165,12 @@ try {
 /** The flags of every command that talks to a data port, as in `pyralog` and `etcdctl`. */
 function atDataPort(command: Command): Command {
   return command
-    .option("--endpoint <address>", "where the data is served (default: the home's)")
+    .option("--endpoint <address>", "the cluster's data port (default: the home's)")
     .option("--cacert <file>", "verify the server with this CA (default: the home's certificate)")
     .option("--cert <file>", "present this client certificate (default: the home's)")
     .option("--key <file>", "the private key of --cert")
-    .option("--user <name>", "as whom to ask a cluster that has users")
-    .option("--password-file <file>", "the user's password is its first line");
+    .option("--user <name>", "the user, if authentication is enabled")
+    .option("--password-file <file>", "read the user's password from the file's first line");
 }
 
 function home(): string {

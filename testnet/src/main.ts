@@ -3,7 +3,7 @@ import { Command } from "commander";
 import * as verbs from "#commands";
 
 const program = new Command("pyralog-testnet")
-  .description("Run a local network; look at it, and hurt it, from another terminal.")
+  .description("Run a local network; inspect it and inject faults from another terminal.")
   .option("--home <dir>", "where the network lives (default: $PYRALOG_HOME or .pyralog)")
   .configureHelp({ showGlobalOptions: true })
   .showHelpAfterError();
@@ -12,23 +12,23 @@ program.addCommand(verbs.startCommand(home));
 
 program
   .command("status")
-  .description("how every node is")
+  .description("show every node's status")
   .action(() => say(() => verbs.showNetworkStatus(home())));
 
 program
   .command("logs <node>")
-  .description("a node's log")
-  .option("-f, --follow", "go on with what is written from now on")
-  .option("--lines <n>", "how many lines at most, from the end", "100")
+  .description("show a node's log")
+  .option("-f, --follow", "follow the log")
+  .option("--lines <n>", "the number of lines to show, from the end", "100")
   .action((node: string, own: { follow?: boolean; lines: string }) =>
     say(() => verbs.showLogs(home(), { node, follow: own.follow === true, lines: own.lines })),
   );
 
 const orders = {
-  kill: "end a node at once, as a power cut would",
-  restart: "start a node, stopping it first where it runs",
+  kill: "kill a node without a clean shutdown",
+  restart: "start a node, stopping it first if it is running",
   pause: "freeze a node",
-  resume: "let a frozen node go on",
+  resume: "resume a frozen node",
 } as const;
 
 for (const order of ["kill", "restart", "pause", "resume"] as const) {
@@ -45,17 +45,17 @@ program
 
 program
   .command("lag <node> <time>")
-  .description("let all that a node says and hears be late: lag c0n0 200ms")
+  .description("add latency to a node's links: lag c0n0 200ms")
   .action((node: string, time: string) => say(() => verbs.lag(home(), { node, time })));
 
 program
   .command("heal")
-  .description("make all links whole and fast again")
+  .description("remove all partitions and latency")
   .action(() => say(() => verbs.heal(home())));
 
 program
   .command("add-node <cluster>")
-  .description("give a cluster one more machine: add-node c0")
+  .description("add a member to a cluster: add-node c0")
   .action((cluster: string) => say(() => verbs.addNode(home(), cluster)));
 
 program
@@ -65,7 +65,7 @@ program
 
 program
   .command("faucet <address> <amount>")
-  .description("pay somebody from the first operator's account: faucet pyr1… 10pyr")
+  .description("send coins from the first operator's account: faucet pyr1… 10pyr")
   .action((to: string, amount: string) => say(() => verbs.payFromFaucet(home(), { to, amount })));
 
 program

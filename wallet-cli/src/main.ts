@@ -25,36 +25,42 @@ const waits = ["none", "pool", "block"];
 const program = new Command("pyralog")
   .description("The wallet of a Pyralog network.")
   .version(version(), "-V, --version")
-  .option("--node <url>", "the node to ask (default: the local network's)")
+  .option("--node <url>", "the node's RPC URL (default: the local network's)")
   .option("--home <dir>", "keys and settings (default: $PYRALOG_HOME, ./.pyralog, ~/.pyralog)")
   .option("--from <name>", "the key that signs, by name or address")
   .option("--json", "exactly one JSON object on standard output")
   .option("--yes", "answer every question with yes")
   .option("--dry-run", "show and simulate, and send nothing")
-  .option("--gas <auto|n>", "how much gas at most", "auto")
+  .option("--gas <auto|n>", "the gas limit", "auto")
   .option("--fees <coins>", "the fee, such as 0.001pyr (default: by gas)")
-  .option("--memo <text>", "a note that everybody can read")
-  .addOption(new Option("--wait <until>", "until when").choices(waits).default("block"))
-  .option("--password-file <file>", "the password is its first line")
+  .option("--memo <text>", "a public note")
+  .addOption(
+    new Option("--wait <until>", "how long to wait for a transaction")
+      .choices(waits)
+      .default("block"),
+  )
+  .option("--password-file <file>", "read the password from the file's first line")
   .configureHelp({ showGlobalOptions: true })
   // Its messages repeat what was typed: `parse` looks at them first.
   .configureOutput({ outputError: () => undefined })
   .exitOverride();
 
-defineKeys(program.command("keys").description("the keys of this home"));
+defineKeys(program.command("keys").description("manage keys"));
 defineAccount(program.command("account").description("accounts on the chain"));
 defineTx(program.command("tx").description("transactions"));
-defineStake(program.command("stake").description("stake, and what it earns"));
-defineValidator(program.command("validator").description("an operator's own validator"));
+defineStake(program.command("stake").description("staking and rewards"));
+defineValidator(program.command("validator").description("manage your validator"));
 defineGov(program.command("gov").description("proposals and votes"));
-defineCluster(program.command("cluster").description("who runs which cluster"));
+defineCluster(
+  program.command("cluster").description("the cluster registry, grants and in-doubt transactions"),
+);
 defineShield(program.command("shield").description("private payments"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineConfig(program.command("config").description("the wallet's settings"));
 program
   .command("status")
-  .description("how the node is")
+  .description("show the node's status")
   .action(run(({ commands, context }) => commands.showStatus(context)));
 
 // Whoever has seen enough, such as `head`, closes the pipe. What was begun still comes to its end,
@@ -67,8 +73,8 @@ await parse();
 function defineKeys(keys: Command): void {
   keys
     .command("new <name>")
-    .description("make a phrase and keep the key under it")
-    .option("--words <12|24>", "the length of the phrase", "24")
+    .description("create a key from a new mnemonic (recovery phrase)")
+    .option("--words <12|24>", "the length of the mnemonic", "24")
     .action(
       run(({ commands, context, args: [name = ""], own }) =>
         commands.newKey(context, { name, words: textOf(own["words"]) }),
@@ -76,9 +82,9 @@ function defineKeys(keys: Command): void {
     );
   keys
     .command("import <name>")
-    .description("keep a key that was made elsewhere; its phrase is asked for")
-    .option("--index <n>", "which account of the phrase: m/44'/60'/0'/0/n", "0")
-    .option("--private-key", "ask for a secret key instead")
+    .description("import a key; prompts for its mnemonic")
+    .option("--index <n>", "the account index: m/44'/60'/0'/0/n", "0")
+    .option("--private-key", "prompt for a private key instead")
     .option("--keystore <file>", "read a Web3 Secret Storage v3 file instead")
     .action(
       run(({ commands, context, args: [name = ""], own }) =>
@@ -92,16 +98,16 @@ function defineKeys(keys: Command): void {
     );
   keys
     .command("list")
-    .description("all keys and their addresses")
+    .description("list keys and their addresses")
     .action(run(({ commands, context }) => commands.listKeys(context)));
   keys
     .command("show <name>")
-    .description("one key's public side")
+    .description("show a key's public key and addresses")
     .action(run(({ commands, context, args: [name = ""] }) => commands.showKey(context, name)));
   keys
     .command("export <name>")
-    .description("show a key's secret, after asking twice")
-    .option("--phrase", "its recovery phrase instead of the secret key")
+    .description("print a private key, after two confirmations")
+    .option("--phrase", "print the mnemonic instead")
     .action(
       run(({ commands, context, args: [name = ""], own }) =>
         commands.exportKey(context, { name, phrase: own["phrase"] === true }),
@@ -114,7 +120,7 @@ function defineKeys(keys: Command): void {
   keys
     .command("change-password <name>")
     .description("encrypt a key under a new password")
-    .option("--new-password-file <file>", "the new password is its first line")
+    .option("--new-password-file <file>", "read the new password from the file's first line")
     .action(
       run(({ commands, context, args: [name = ""], own: { newPasswordFile } }) =>
         commands.changePassword(context, {
@@ -128,30 +134,30 @@ function defineKeys(keys: Command): void {
 function defineAccount(account: Command): void {
   account
     .command("show [who]")
-    .description("what the chain knows of an account: a key's name, or an address")
+    .description("show an account, by key name or address")
     .action(run(({ commands, context, args: [who] }) => commands.showAccount(context, who)));
   account
     .command("balance [who]")
-    .description("what an account holds")
+    .description("show an account's balance")
     .action(run(({ commands, context, args: [who] }) => commands.showBalance(context, who)));
 }
 
 function defineTx(tx: Command): void {
   tx.command("send <to> <amount>")
-    .description("pay somebody: tx send bob 1.5pyr --from alice")
+    .description("send coins: tx send bob 1.5pyr --from alice")
     .action(
       run(({ commands, context, args: [to = "", amount = ""] }) =>
         commands.sendTx(context, { to, amount }),
       ),
     );
   tx.command("show <hash>")
-    .description("what a transaction did")
+    .description("show a transaction and its result")
     .action(
       run(({ commands, context, args: [hash = ""] }) => commands.showTx(context, hash), "hash"),
     );
   tx.command("wait <hash>")
-    .description("wait until a block holds a transaction")
-    .option("--timeout <seconds>", "for how long", "60")
+    .description("wait until a transaction is in a block")
+    .option("--timeout <seconds>", "how long to wait", "60")
     .action(
       run(
         ({ commands, context, args: [hash = ""], own }) =>
@@ -164,11 +170,11 @@ function defineTx(tx: Command): void {
 function defineConfig(config: Command): void {
   config
     .command("show", { isDefault: true })
-    .description("all settings")
+    .description("show all settings")
     .action(run(({ commands, context }) => commands.showConfig(context)));
   config
     .command("get <name>")
-    .description("one setting: node, from, gas-price or prefix")
+    .description("show a setting: node, from, gas-price or prefix")
     .action(run(({ commands, context, args: [name = ""] }) => commands.getSetting(context, name)));
   config
     .command("set <name> <value>")
@@ -180,7 +186,7 @@ function defineConfig(config: Command): void {
     );
   config
     .command("unset <name>")
-    .description("forget a setting")
+    .description("remove a setting")
     .action(
       run(({ commands, context, args: [name = ""] }) => commands.unsetSetting(context, name)),
     );

@@ -21,7 +21,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
       place,
       text<ClusterConfig["engine"]>("engine", {
         initial: "embedded",
-        about: "Who keeps the data: embedded for the cluster's nodes, etcd for one elsewhere.",
+        about: "Where the data is stored: embedded (in the nodes) or etcd (an external etcd).",
         wanted: 'write "embedded" or "etcd"',
         parse: (written) =>
           written === "embedded" || written === "etcd" ? ok(written) : refused("is no engine"),
@@ -31,7 +31,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
       place,
       text("laddr", {
         initial: `tcp://127.0.0.1:${dataPort}`,
-        about: "Where clients of etcd's API connect; empty for none.",
+        about: "Listen address for the etcd API; empty disables it.",
         wanted: 'write an address such as "tcp://127.0.0.1:2379", or "" for none',
         parse: tcpAddressOrNoneFromText,
       }),
@@ -40,7 +40,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
       place,
       text("peer_laddr", {
         initial: `tcp://127.0.0.1:${peerPort}`,
-        about: "Where the cluster's other members connect.",
+        about: "Listen address for the cluster's other members.",
         wanted: 'write an address such as "tcp://127.0.0.1:2380"',
         parse: tcpAddressFromText,
       }),
@@ -49,7 +49,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
       place,
       text("members", {
         initial: "",
-        about: "All members of a cluster of several: NODE_ID@HOST:PORT, separated by commas.",
+        about: "All members of a multi-node cluster: NODE_ID@HOST:PORT, separated by commas.",
         wanted: 'write "NODE_ID@HOST:PORT,…" with what `pyralogd show-node-id` prints there',
         parse: peersFromText,
       }),
@@ -58,14 +58,14 @@ export function cluster(read: ReadSetting): ClusterConfig {
       place,
       flag("join", {
         initial: false,
-        about: "Whether this node was added to a cluster that was there before.",
+        about: "Whether this node joins an existing cluster.",
       }),
     ),
     quotaBytes: read(
       place,
       count("quota_bytes", {
         initial: 2 * gibibyte,
-        about: "Bytes of data beyond which only reads and deletions are taken.",
+        about: "Storage quota in bytes; beyond it only reads and deletions are accepted.",
         min: 16 * 1024 * 1024,
       }),
     ),
@@ -82,7 +82,7 @@ function publicNames(read: ReadSetting): Pick<ClusterConfig, "clientUrls" | "hos
       place,
       texts("advertise_client_urls", {
         initial: [],
-        about: "Where the member list tells clients to connect, if not at laddr.",
+        about: "Client URLs advertised in the member list, if not laddr.",
         wanted: 'write a list of URLs, such as ["https://db1.example.com:2379"]',
         parse: endpointFromText,
       }),
@@ -116,7 +116,7 @@ function acrossLimits(
       place,
       count("deadline_heights_max", {
         initial: 200,
-        about: "How many heights a transaction across clusters may hold keys for.",
+        about: "Maximum heights for which a cross-cluster transaction may lock keys.",
         min: 1,
       }),
     ),
@@ -124,7 +124,7 @@ function acrossLimits(
       place,
       count("account_keys_max", {
         initial: 1_000,
-        about: "How many keys such transactions of one account may hold at a time.",
+        about: "Maximum keys locked at a time by one account's cross-cluster transactions.",
         min: 1,
         max: 1_000_000_000,
       }),
@@ -136,9 +136,9 @@ function tlsFiles(read: ReadSetting): Pick<ClusterConfig, "certFile" | "keyFile"
   const path = (name: string, about: string): string =>
     read(place, text(name, { initial: "", about, wanted: "write a path, or nothing", parse: ok }));
   return {
-    certFile: path("cert_file", "Certificate for clients (PEM); with none they connect in clear."),
-    keyFile: path("key_file", "The key of that certificate."),
-    clientCaFile: path("client_ca_file", "Clients must show a certificate that it has signed."),
+    certFile: path("cert_file", "TLS certificate of the etcd API (PEM); empty disables TLS."),
+    keyFile: path("key_file", "Private key of that certificate."),
+    clientCaFile: path("client_ca_file", "CA that must have signed client certificates."),
   };
 }
 

@@ -21,7 +21,7 @@ function whereItIs(read: ReadSetting, place: Place): Whereabouts {
       place,
       texts("endpoints", {
         initial: [],
-        about: `Where that etcd answers, all its members: ["${exampleUrl}"].`,
+        about: `URLs of all members of the external etcd: ["${exampleUrl}"].`,
         wanted: `write a list of http://HOST:PORT or https://HOST:PORT, such as ["${exampleUrl}"]`,
         parse: endpointFromText,
       }),
@@ -30,7 +30,7 @@ function whereItIs(read: ReadSetting, place: Place): Whereabouts {
       place,
       text("etcd_prefix", {
         initial: "/pyralog/",
-        about: "What the node's own keys begin with there; another one for each cluster.",
+        about: "Prefix of the node's own keys in the external etcd; unique per cluster.",
         wanted: 'write a text that ends with a slash, such as "/pyralog/"',
         parse: (written) =>
           /^[!-~]{0,200}\/$/.test(written) ? ok(written) : refused("is no beginning of keys"),
@@ -40,7 +40,7 @@ function whereItIs(read: ReadSetting, place: Place): Whereabouts {
       place,
       text("ids_laddr", {
         initial: "",
-        about: "Where clients get ids, which etcd does not give out; empty for nowhere.",
+        about: "Listen address for the id service with an external etcd; empty disables it.",
         wanted: 'write an address such as "tcp://127.0.0.1:2378", or "" for none',
         parse: tcpAddressOrNoneFromText,
       }),
@@ -54,22 +54,22 @@ function whoAsks(read: ReadSetting, place: Place): Omit<EtcdConfig, keyof Wherea
   return {
     caFile: path(
       "etcd_ca_file",
-      "Who signed etcd's certificates (PEM); empty for an authority that the system trusts.",
+      "CA of the external etcd's certificates (PEM); empty uses the system's CAs.",
     ),
-    certFile: path("etcd_cert_file", "The certificate that this node shows etcd, if it wants one."),
-    keyFile: path("etcd_key_file", "The key of that certificate."),
+    certFile: path("etcd_cert_file", "Client certificate for the external etcd."),
+    keyFile: path("etcd_key_file", "Private key of that certificate."),
     user: read(
       place,
       text("etcd_user", {
         initial: "",
-        about: "The user's name there; empty where etcd asks for none.",
+        about: "User name in the external etcd; empty without authentication.",
         wanted: "write a name, or nothing",
         parse: ok,
       }),
     ),
     passwordFile: path(
       "etcd_password_file",
-      `A file whose first line is the password; ${etcdPasswordVariable} takes its place.`,
+      `A file whose first line is the password; ${etcdPasswordVariable} can replace it.`,
     ),
   };
 }

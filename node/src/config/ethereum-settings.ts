@@ -14,7 +14,7 @@ export function ethereum(read: ReadSetting): EthereumConfig {
       place,
       text("laddr", {
         initial: `tcp://127.0.0.1:${portDefault}`,
-        about: "Where wallets and tools connect; empty for none.",
+        about: "Listen address for wallets and tools; empty disables it.",
         wanted: 'write an address such as "tcp://127.0.0.1:8545", or "" for none',
         parse: tcpAddressOrNoneFromText,
       }),
@@ -23,8 +23,7 @@ export function ethereum(read: ReadSetting): EthereumConfig {
       place,
       texts("allowed_hosts", {
         initial: [],
-        about:
-          'Public names of this node where a proxy passes them on to a local laddr; "*" is any.',
+        about: 'Host names that a proxy may forward to a loopback laddr; "*" is any.',
         wanted: 'write a list of names without scheme and port, such as ["evm.example.com"]',
         parse: hostNameFromText,
       }),
@@ -35,7 +34,7 @@ export function ethereum(read: ReadSetting): EthereumConfig {
       place,
       count("max_request_batch_size", {
         initial: 100,
-        about: "Requests in one batch, at most.",
+        about: "Maximum requests per batch.",
         min: 1,
       }),
     ),
@@ -43,7 +42,7 @@ export function ethereum(read: ReadSetting): EthereumConfig {
       place,
       count("max_body_bytes", {
         initial: 1_000_000,
-        about: "Bytes of one request, at most.",
+        about: "Maximum request size in bytes.",
         min: 1,
         max: 16 * 1024 * 1024,
       }),

@@ -22,7 +22,7 @@ export function originSettings(
     corsAllowedOrigins: origins("cors_allowed_origins", {
       initial: cors,
       about:
-        'Origins of web pages that may read HTTP answers; ["*"] is any. ' +
+        'Origins of web pages that may read HTTP responses; ["*"] is any. ' +
         "It does not cover WebSockets: see websocket_allowed_origins.",
     }),
     websocketAllowedOrigins: origins("websocket_allowed_origins", {

@@ -60,14 +60,14 @@ export function settingsListed(): readonly SettingListed[] {
 
 /** What a section says about itself above its first key. */
 export const sectionAbout: Readonly<Record<string, string>> = {
-  rpc: "What clients ask: JSON-RPC by POST, GET and WebSocket.",
-  ethereum: "What wallets and tools made for Ethereum ask: its JSON-RPC.",
-  p2p: "How this node meets the others.",
-  mempool: "Transactions that wait for a block. Limits of this node alone.",
-  consensus: "How long each step of a round waits. All validators should wait alike.",
-  cluster: "The data of this node's cluster, served as etcd serves it.",
+  rpc: "The chain's JSON-RPC server: POST, GET and WebSocket.",
+  ethereum: "The Ethereum JSON-RPC server.",
+  p2p: "Connections to the chain's other nodes.",
+  mempool: "Pending transactions. These limits apply to this node only.",
+  consensus: "Consensus timeouts. All validators should use the same values.",
+  cluster: "The cluster's key-value store and its etcd API.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",
-  state: "How much of the past can be asked for.",
+  state: "Retention of historical state.",
 };
 
 function general(read: ReadSetting): Values["general"] {
@@ -77,7 +77,7 @@ function general(read: ReadSetting): Values["general"] {
       place,
       text("moniker", {
         initial: "node",
-        about: "A name for people; it need not be unique.",
+        about: "The node's display name; it need not be unique.",
         wanted: 'write a name of 1 to 70 printable characters, such as "c0n0"',
         parse: (written) =>
           /^[\x20-\x7e]{1,70}$/.test(written) ? ok(written) : refused("is not a name"),
@@ -87,7 +87,8 @@ function general(read: ReadSetting): Values["general"] {
       place,
       text("log_level", {
         initial: "info",
-        about: "debug, info, warn, error or none; by part, as consensus:debug,p2p:warn,*:info.",
+        about:
+          "debug, info, warn, error or none; per component, as consensus:debug,p2p:warn,*:info.",
         wanted: 'write a level such as "info" or "consensus:debug,*:info"',
         parse: logLevelsFromText,
       }),
@@ -117,13 +118,12 @@ type RpcDoor = Pick<
 /** Where clients connect, and under which names. */
 function rpcDoor(read: ReadSetting, place: Place): RpcDoor {
   return {
-    listen: read(place, address("laddr", { port: 26_657, about: "Where clients connect." })),
+    listen: read(place, address("laddr", { port: 26_657, about: "Listen address for clients." })),
     hostNames: read(
       place,
       texts("allowed_hosts", {
         initial: [],
-        about:
-          'Public names of this node where a proxy passes them on to a local laddr; "*" is any.',
+        about: 'Host names that a proxy may forward to a loopback laddr; "*" is any.',
         wanted: 'write a list of names without scheme and port, such as ["rpc.example.com"]',
         parse: hostNameFromText,
       }),
@@ -138,12 +138,15 @@ function rpcLimits(read: ReadSetting, place: Place): Omit<Values["rpc"], keyof R
       place,
       count("max_subscription_clients", {
         initial: 100,
-        about: "WebSocket clients with a subscription, at most.",
+        about: "Maximum WebSocket clients with subscriptions.",
       }),
     ),
     subscriptionsPerClientMax: read(
       place,
-      count("max_subscriptions_per_client", { initial: 5, about: "For each of them, at most." }),
+      count("max_subscriptions_per_client", {
+        initial: 5,
+        about: "Maximum subscriptions per client.",
+      }),
     ),
     broadcastCommitTimeoutMs: read(
       place,
@@ -157,7 +160,7 @@ function rpcLimits(read: ReadSetting, place: Place): Omit<Values["rpc"], keyof R
       place,
       count("max_request_batch_size", {
         initial: 100,
-        about: "Requests in one batch, at most.",
+        about: "Maximum requests per batch.",
         min: 1,
       }),
     ),
@@ -165,7 +168,7 @@ function rpcLimits(read: ReadSetting, place: Place): Omit<Values["rpc"], keyof R
       place,
       count("max_body_bytes", {
         initial: 1_000_000,
-        about: "Bytes of one request, at most.",
+        about: "Maximum request size in bytes.",
         min: 1,
         max: 16 * 1024 * 1024,
       }),
@@ -176,12 +179,12 @@ function rpcLimits(read: ReadSetting, place: Place): Omit<Values["rpc"], keyof R
 function p2p(read: ReadSetting): Values["p2p"] {
   const place = { file: "config.toml", section: "p2p" } as const;
   return {
-    listen: read(place, address("laddr", { port: 26_656, about: "Where peers connect." })),
+    listen: read(place, address("laddr", { port: 26_656, about: "Listen address for peers." })),
     external: read(
       place,
       text<TcpAddress | undefined>("external_address", {
         initial: "",
-        about: "What peers are told to dial, if not laddr.",
+        about: "Address advertised to peers, if not laddr.",
         wanted: 'write "HOST:PORT", or "" for none',
         parse: tcpAddressOrNoneFromText,
       }),
@@ -199,13 +202,13 @@ function p2p(read: ReadSetting): Values["p2p"] {
       place,
       count("max_num_inbound_peers", {
         initial: 40,
-        about: "Peers that dialled us, at most.",
+        about: "Maximum inbound peers.",
         max: 64,
       }),
     ),
     outboundPeersMax: read(
       place,
-      count("max_num_outbound_peers", { initial: 10, about: "Peers that we dialled, at most." }),
+      count("max_num_outbound_peers", { initial: 10, about: "Maximum outbound peers." }),
     ),
   };
 }
@@ -215,13 +218,13 @@ function mempool(read: ReadSetting): Values["mempool"] {
   return {
     txsMax: read(
       place,
-      count("size", { initial: 5000, about: "Transactions, at most.", min: 1, max: 8192 }),
+      count("size", { initial: 5000, about: "Maximum transactions.", min: 1, max: 8192 }),
     ),
     bytesMax: read(
       place,
       count("max_txs_bytes", {
         initial: 16_777_216,
-        about: "Bytes of all, at most. More than 16777216 counts as that.",
+        about: "Maximum total size in bytes. Larger values are capped at 16777216.",
         min: 1,
       }),
     ),
@@ -229,51 +232,70 @@ function mempool(read: ReadSetting): Values["mempool"] {
       place,
       count("max_tx_bytes", {
         initial: 1_048_576,
-        about: "Bytes of one, at most.",
+        about: "Maximum size of a transaction in bytes.",
         min: 1,
         max: 1_048_576,
       }),
     ),
     cacheSize: read(
       place,
-      count("cache_size", { initial: 10_000, about: "Remembered hashes of transactions seen." }),
+      count("cache_size", { initial: 10_000, about: "Size of the cache of seen transactions." }),
     ),
     txsPerSenderMax: read(
       place,
       count("max_txs_per_sender", {
         initial: 1000,
-        about: "Waiting transactions of one account, at most.",
+        about: "Maximum pending transactions per account.",
         min: 1,
       }),
     ),
     recheck: read(
       place,
-      flag("recheck", { initial: true, about: "Check what still waits again after each block." }),
+      flag("recheck", { initial: true, about: "Recheck pending transactions after each block." }),
     ),
   };
 }
 
-function wait(name: string, initial: string): Setting<number> {
-  return duration(name, { initial, about: "", minMs: name.endsWith("_delta") ? 0 : 1 });
+function wait(name: string, told: { initial: string; about: string }): Setting<number> {
+  return duration(name, { ...told, minMs: 1 });
+}
+
+function delta(name: string): Setting<number> {
+  return duration(`${name}_delta`, { initial: "500ms", about: `Added to ${name} each round.` });
 }
 
 function consensus(read: ReadSetting): Values["consensus"] {
   const place = { file: "config.toml", section: "consensus" } as const;
   return {
-    proposeTimeoutMs: read(place, {
-      ...wait("timeout_propose", "3s"),
-      about: "How long a proposal is awaited before a nil prevote; grows by the delta each round.",
-    }),
-    proposeTimeoutDeltaMs: read(place, wait("timeout_propose_delta", "500ms")),
-    prevoteTimeoutMs: read(place, wait("timeout_prevote", "1s")),
-    prevoteTimeoutDeltaMs: read(place, wait("timeout_prevote_delta", "500ms")),
-    precommitTimeoutMs: read(place, wait("timeout_precommit", "1s")),
-    precommitTimeoutDeltaMs: read(place, wait("timeout_precommit_delta", "500ms")),
+    proposeTimeoutMs: read(
+      place,
+      wait("timeout_propose", {
+        initial: "3s",
+        about: "How long to wait for a proposal before prevoting nil.",
+      }),
+    ),
+    proposeTimeoutDeltaMs: read(place, delta("timeout_propose")),
+    prevoteTimeoutMs: read(
+      place,
+      wait("timeout_prevote", {
+        initial: "1s",
+        about: "How long to wait after +2/3 prevotes that do not agree.",
+      }),
+    ),
+    prevoteTimeoutDeltaMs: read(place, delta("timeout_prevote")),
+    precommitTimeoutMs: read(
+      place,
+      wait("timeout_precommit", {
+        initial: "1s",
+        about: "How long to wait after +2/3 precommits that do not agree.",
+      }),
+    ),
+    precommitTimeoutDeltaMs: read(place, delta("timeout_precommit")),
     commitTimeoutMs: read(
       place,
       duration("timeout_commit", {
         initial: "1s",
-        about: "How long after a decision the next height begins: about the block interval.",
+        about: "Pause between a decision and the next height: about the block interval.",
       }),
     ),
   };
@@ -285,13 +307,13 @@ function instrumentation(read: ReadSetting): Values["instrumentation"] {
     prometheus: read(place, flag("prometheus", { initial: true, about: "Serve /metrics." })),
     listen: read(
       place,
-      address("prometheus_listen_addr", { port: 26_660, about: "Where Prometheus connects." }),
+      address("prometheus_listen_addr", { port: 26_660, about: "Listen address for metrics." }),
     ),
     namespace: read(
       place,
       text("namespace", {
         initial: "cometbft",
-        about: "What each metric's name begins with.",
+        about: "Prefix of metric names.",
         wanted: 'write letters, digits and _, such as "cometbft"',
         parse: (written) =>
           /^[a-zA-Z_][a-zA-Z0-9_]*$/.test(written) ? ok(written) : refused("is not a name"),
@@ -307,7 +329,7 @@ function app(read: ReadSetting): Values["app"] {
       place,
       text("minimum-gas-prices", {
         initial: "1000000000apyr",
-        about: "The least price of a unit of gas that this node lets into its pool.",
+        about: "Minimum gas price for admission to this node's mempool.",
         wanted: 'write a price such as "1000000000apyr", or "" for none',
         parse: gasPricesFromConfig,
       }),
@@ -316,7 +338,7 @@ function app(read: ReadSetting): Values["app"] {
       place,
       count("min-retain-blocks", {
         initial: 0,
-        about: "Blocks kept, besides those that evidence may be about; 0 keeps all.",
+        about: "Blocks to retain, besides those within the evidence age; 0 retains all.",
       }),
     ),
   };
@@ -329,7 +351,7 @@ function state(read: ReadSetting): Values["state"] {
       place,
       count("versions", {
         initial: 100,
-        about: "Heights whose state can be asked for and proven.",
+        about: "Number of heights whose state can be queried and proved.",
         min: 2,
         max: 100_000,
       }),

@@ -36,7 +36,7 @@ export function startCommand(home: () => string): Command {
     .configureHelp({ showGlobalOptions: true })
     .option("--clusters <n>", "validators, one cluster each, 1 to 16 (default: 4)")
     .option("--nodes <n>", "machines per cluster: 1, 3 or 5 (default: 1)")
-    .option("--reset", "begin anew with a new chain id")
+    .option("--reset", "discard the network and start one with a new chain id")
     .option("--json", "one JSON object a line on standard output, the ready event first")
     .option("--base-port <port>", "shifts all ports", basePortText)
     .option("--genesis <file>", "a JSON merge patch onto the local genesis")

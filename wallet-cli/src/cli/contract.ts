@@ -8,7 +8,7 @@ function givenIn(value: Value): string | undefined {
 }
 
 const abi = ["--abi <file>", "the contract's JSON, or its ABI alone"] as const;
-const value = ["--value <amount>", "what the contract is paid: 1.5pyr"] as const;
+const value = ["--value <amount>", "coins to send to the contract: 1.5pyr"] as const;
 
 const argumentsHelp = `
 A function is called by its name with --abi, or by its whole signature:
@@ -22,7 +22,7 @@ The arguments are those of its constructor, in their order:
 export function defineContract(contract: Command): void {
   contract
     .command("deploy <file> [arguments...]")
-    .description("put a compiled contract on the chain: Hardhat's JSON, or its bytecode")
+    .description("deploy a contract from a Hardhat artifact or bytecode")
     .option(...abi)
     .option(...value)
     .addHelpText("after", deployHelp)
@@ -41,7 +41,7 @@ export function defineContract(contract: Command): void {
     );
   contract
     .command("call <contract> <function> [arguments...]")
-    .description("ask a contract; nothing is signed")
+    .description("call a contract function without a transaction")
     .option(...abi)
     .addHelpText("after", argumentsHelp)
     .action(
@@ -58,7 +58,7 @@ export function defineContract(contract: Command): void {
     );
   contract
     .command("send <contract> <function> [arguments...]")
-    .description("let a contract do something")
+    .description("call a contract function in a transaction")
     .option(...abi)
     .option(...value)
     .addHelpText("after", argumentsHelp)

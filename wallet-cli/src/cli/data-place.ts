@@ -9,7 +9,7 @@ export function atPlace(command: Command): Command {
     .option("--cacert <file>", "use TLS, and verify the server with this CA certificate")
     .option("--cert <file>", "use TLS, and present this client certificate")
     .option("--key <file>", "the private key of --cert")
-    .option("--user <name>", "a user of the cluster; the password is asked for");
+    .option("--user <name>", "a user of the cluster; prompts for the password");
 }
 
 export function placeIn(own: OwnOptions): DataPlace {

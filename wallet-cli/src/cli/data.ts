@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { atPlace, placeIn } from "./data-place.ts";
 import { givenIn, run, textOf, textsIn } from "./run.ts";
 
-const prefix = ["--prefix", "all keys that begin so"] as const;
+const prefix = ["--prefix", "all keys with this prefix"] as const;
 
 export function defineData(data: Command): void {
   defineAcross(data);
@@ -62,7 +62,7 @@ function defineTransfers(data: Command): void {
     );
   atPlace(data.command("export [file]"))
     .description("write the records of one revision to a file, or to standard output")
-    .option("--prefix <text>", "only keys that begin so")
+    .option("--prefix <text>", "only keys with this prefix")
     .option("--revision <n>", "an earlier revision (default: the current one)")
     .option("--format <jsonl|csv>", "the file's format (default: csv for *.csv, else jsonl)")
     .addHelpText("after", formatsHelp)
@@ -81,7 +81,7 @@ function defineTransfers(data: Command): void {
 
 const acrossHelp = `
 Steps: put KEY VALUE | get KEY | del KEY | if KEY = VALUE | if KEY missing | if KEY exists
-Quotes hold together what has spaces. A file says the same in any number of lines:
+Quote keys and values that contain spaces. A file has the same steps, on any number of lines:
   at c0  put /stock/7 sold
   at c1  if /order/7 = open  put /order/7 paid
   pay bob 5pyr`;
@@ -89,11 +89,11 @@ Quotes hold together what has spaces. A file says the same in any number of line
 function defineAcross(data: Command): void {
   data
     .command("across")
-    .description("change the data of several clusters, or of none")
-    .option("--at <cluster steps...>", 'what one is to do: --at c0 "put /stock/7 sold"')
-    .option("--pay <who amount...>", "what is paid if all agree: --pay bob 5pyr")
-    .option("--file <file>", "all of that in a file")
-    .option("--within <heights>", "how many blocks the clusters have to agree", "100")
+    .description("run an atomic cross-cluster transaction")
+    .option("--at <cluster steps...>", 'one cluster\'s steps: --at c0 "put /stock/7 sold"')
+    .option("--pay <who amount...>", "a payment, made on commit: --pay bob 5pyr")
+    .option("--file <file>", "read steps and payments from a file")
+    .option("--within <heights>", "the deadline for the clusters' votes, in blocks", "100")
     .addHelpText("after", acrossHelp)
     .action(
       run(({ commands, context, own }) =>
@@ -107,7 +107,7 @@ function defineAcross(data: Command): void {
     );
   data
     .command("outcome <number>")
-    .description("what became of a transaction across clusters")
+    .description("show the outcome of a cross-cluster transaction")
     .action(
       run(({ commands, context, args: [number = ""] }) => commands.showOutcome(context, number)),
     );

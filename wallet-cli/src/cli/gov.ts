@@ -5,8 +5,8 @@ import { run, textOf } from "./run.ts";
 export function defineGov(gov: Command): void {
   gov
     .command("propose <file>")
-    .description("a proposal in JSON, as for the Cosmos SDK: title, summary, messages, deposit")
-    .option("--deposit <coins>", "how much to put down (default: the file's, else the minimum)")
+    .description("submit a proposal in Cosmos SDK JSON: title, summary, messages, deposit")
+    .option("--deposit <coins>", "the initial deposit (default: the file's, else the minimum)")
     .action(
       run(({ commands, context, args: [file = ""], own: { deposit } }) =>
         commands.propose(context, {
@@ -17,7 +17,7 @@ export function defineGov(gov: Command): void {
     );
   gov
     .command("deposit <id> <amount>")
-    .description("help a proposal to a vote")
+    .description("add to a proposal's deposit")
     .action(
       run(({ commands, context, args: [id = "", amount = ""] }) =>
         commands.depositFor(context, { id, amount }),
@@ -25,7 +25,7 @@ export function defineGov(gov: Command): void {
     );
   gov
     .command("vote <id> <vote>")
-    .description("yes, no, abstain or veto; or in parts: yes=0.7,abstain=0.3")
+    .description("vote yes, no, abstain or veto; or weighted: yes=0.7,abstain=0.3")
     .action(
       run(({ commands, context, args: [id = "", vote = ""] }) =>
         commands.vote(context, { id, vote }),
@@ -33,7 +33,7 @@ export function defineGov(gov: Command): void {
     );
   gov
     .command("cancel <id>")
-    .description("take back a proposal of your own; a part of the deposit is lost")
+    .description("cancel your proposal; part of the deposit is lost")
     .action(run(({ commands, context, args: [id = ""] }) => commands.cancelProposal(context, id)));
   defineViews(gov);
 }
@@ -41,41 +41,41 @@ export function defineGov(gov: Command): void {
 function defineViews(gov: Command): void {
   gov
     .command("try <proposal>")
-    .description("what a proposal, or a file with one, would change: tried on a copy of the state")
+    .description("simulate a proposal or a proposal file, and show what it would change")
     .action(run(({ commands, context, args: [text = ""] }) => commands.tryOut(context, text)));
   gov
     .command("list")
-    .description("all proposals, the latest first")
+    .description("list proposals, newest first")
     .action(run(({ commands, context }) => commands.listProposals(context)));
   gov
     .command("show <id>")
-    .description("what it would do, and how the votes stand")
+    .description("show a proposal and its tally")
     .action(run(({ commands, context, args: [id = ""] }) => commands.showProposal(context, id)));
   gov
     .command("tally <id>")
-    .description("the votes in numbers")
+    .description("show a proposal's tally")
     .action(run(({ commands, context, args: [id = ""] }) => commands.showTally(context, id)));
   gov
     .command("params")
-    .description("by which rules votes count")
+    .description("show the governance parameters")
     .action(run(({ commands, context }) => commands.showRules(context)));
 }
 
 export function defineCluster(cluster: Command): void {
   cluster
     .command("list")
-    .description("the clusters of the network, and who may join")
+    .description("list the clusters, and who may join")
     .action(run(({ commands, context }) => commands.listClusters(context)));
   cluster
     .command("show <cluster>")
-    .description("one cluster")
+    .description("show a cluster")
     .action(run(({ commands, context, args: [name = ""] }) => commands.showCluster(context, name)));
   cluster
     .command("join <name>")
-    .description("ask to join with the validator of --from, or change what you say of it")
-    .option("--region <text>", "where it stands", "")
-    .option("--endpoints <urls>", "where its services answer, separated by commas", "")
-    .option("--software <version>", "what it runs", "")
+    .description("register the cluster of the --from validator, or update its entry")
+    .option("--region <text>", "the cluster's region", "")
+    .option("--endpoints <urls>", "its service URLs, separated by commas", "")
+    .option("--software <version>", "its software version", "")
     .action(
       run(({ commands, context, args: [name = ""], own }) =>
         commands.joinNetwork(context, {
@@ -88,7 +88,7 @@ export function defineCluster(cluster: Command): void {
     );
   cluster
     .command("agent <address> <key>")
-    .description("say who answers for your cluster: what `pyralogd show-agent` prints")
+    .description("register your cluster's agent, as `pyralogd show-agent` prints it")
     .action(
       run(({ commands, context, args: [address = "", key = ""] }) =>
         commands.setAgent(context, { address, key }),

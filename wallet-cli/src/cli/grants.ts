@@ -4,8 +4,8 @@ import { run } from "./run.ts";
 
 export function defineGrants(cluster: Command): void {
   atPlace(cluster.command("grant <account> <prefix>"))
-    .description("let an account touch your keys that begin so, in transactions across clusters")
-    .option("--read", "it may read them, and not write")
+    .description("let an account's cross-cluster transactions access keys with a prefix")
+    .option("--read", "grant read-only access")
     .action(
       run(({ commands, context, args: [account = "", prefix = ""], own }) =>
         commands.grantKeys(context, {
@@ -17,26 +17,26 @@ export function defineGrants(cluster: Command): void {
       ),
     );
   atPlace(cluster.command("revoke <account> <prefix>"))
-    .description("take such a grant back")
+    .description("revoke a grant")
     .action(
       run(({ commands, context, args: [account = "", prefix = ""], own }) =>
         commands.revokeKeys(context, { account, prefix, ...placeIn(own) }),
       ),
     );
   atPlace(cluster.command("skip-blocks"))
-    .description("let your cluster go on where blocks are gone that it has not followed")
+    .description("let your cluster skip pruned blocks that it has not processed")
     .action(run(({ commands, context, own }) => commands.skipBlocks(context, placeIn(own))));
   atPlace(cluster.command("in-doubt"))
     .description("list cross-cluster transactions whose outcome your cluster cannot apply")
     .action(run(({ commands, context, own }) => commands.listInDoubt(context, placeIn(own))));
   atPlace(cluster.command("resolve <outcome> <id...>"))
-    .description("commit or abort such transactions in your cluster, and unlock their keys")
+    .description("commit or abort in-doubt transactions in your cluster, and unlock their keys")
     .action(
       run(({ commands, context, args: [outcome = "", ...ids], own }) =>
         commands.resolveInDoubt(context, { outcome, ids, ...placeIn(own) }),
       ),
     );
   atPlace(cluster.command("grants"))
-    .description("which accounts may touch which of your keys")
+    .description("list grants")
     .action(run(({ commands, context, own }) => commands.listGrants(context, placeIn(own))));
 }

@@ -7,24 +7,24 @@ function givenIn(value: Value): string | undefined {
   return value === undefined ? undefined : textOf(value);
 }
 
-const viewKey = ["--view-key <file>", "look with a viewing key instead of a key of yours"] as const;
+const viewKey = ["--view-key <file>", "use a viewing key instead of one of your keys"] as const;
 
 const shieldHelp = `
 Coins go into a pool that all share, change hands inside it unseen, and come out again:
   pyralog shield deposit 10pyr --from alice
   pyralog shield send bob 3pyr --from alice
   pyralog shield balance --from bob
-Whoever only looks is asked for the password too: it opens the notes.`;
+Read-only commands need the password too, to decrypt the notes.`;
 
 export function defineShield(shield: Command): void {
   shield.addHelpText("after", shieldHelp);
   shield
     .command("address")
-    .description("where others pay you privately")
+    .description("show your shielded address")
     .action(run(({ commands, context }) => commands.showShieldedAddress(context)));
   shield
     .command("balance")
-    .description("what your private notes are worth")
+    .description("show your shielded balance")
     .option(...viewKey)
     .action(
       run(({ commands, context, own }) =>
@@ -33,14 +33,14 @@ export function defineShield(shield: Command): void {
     );
   shield
     .command("sync")
-    .description("read what is new in the pool")
+    .description("scan the pool for new notes")
     .option(...viewKey)
     .action(
       run(({ commands, context, own }) => commands.syncShielded(context, givenIn(own["viewKey"]))),
     );
   shield
     .command("notes")
-    .description("your notes, and your payments to others")
+    .description("list your notes and outgoing payments")
     .option(...viewKey)
     .action(
       run(({ commands, context, own }) => commands.listNotes(context, givenIn(own["viewKey"]))),
@@ -48,11 +48,11 @@ export function defineShield(shield: Command): void {
   defineTransfers(shield);
   shield
     .command("view-key")
-    .description("what shows an auditor everything, and spends nothing")
+    .description("print your viewing key, which reveals all payments but cannot spend")
     .action(run(({ commands, context }) => commands.showViewKey(context)));
   shield
     .command("disclose <payment>")
-    .description("a receipt for a payment, by its number in `notes`; or check a receipt")
+    .description("create a receipt for a payment, by its number in `notes`, or verify a receipt")
     .action(run(({ commands, context, args: [text = ""] }) => commands.disclose(context, text)));
 }
 
@@ -64,7 +64,7 @@ Here only the receiver can read the --memo:
 function defineTransfers(shield: Command): void {
   shield
     .command("deposit <amount>")
-    .description("bring coins of your account into the pool; everybody sees how many")
+    .description("deposit coins into the pool; the amount is public")
     .action(
       run(({ commands, context, args: [amount = ""] }) =>
         commands.depositShielded(context, amount),
@@ -81,7 +81,7 @@ function defineTransfers(shield: Command): void {
     );
   shield
     .command("withdraw <amount>")
-    .description("bring coins out of the pool; everybody sees how many, and who gets them")
+    .description("withdraw coins from the pool; amount and receiver are public")
     .option("--to <who>", "a key's name or a public address (default: the key that signs)")
     .action(
       run(({ commands, context, args: [amount = ""], own }) =>

@@ -4,11 +4,11 @@ import { run, textOf } from "./run.ts";
 export function defineStake(stake: Command): void {
   stake
     .command("validators")
-    .description("who validates, with which stake and commission")
+    .description("list validators with their stake and commission")
     .action(run(({ commands, context }) => commands.listValidators(context)));
   stake
     .command("delegate <validator> <amount>")
-    .description("put tokens at stake: stake delegate c0 100pyr --from alice")
+    .description("delegate coins: stake delegate c0 100pyr --from alice")
     .action(
       run(({ commands, context, args: [validator = "", amount = ""] }) =>
         commands.delegate(context, { validator, amount }),
@@ -16,7 +16,7 @@ export function defineStake(stake: Command): void {
     );
   stake
     .command("undelegate <validator> <amount>")
-    .description("take stake back; it is paid out when the unbonding time is over")
+    .description("unbond stake; it is paid out after the unbonding period")
     .action(
       run(({ commands, context, args: [validator = "", amount = ""] }) =>
         commands.undelegate(context, { validator, amount }),
@@ -32,8 +32,8 @@ export function defineStake(stake: Command): void {
     );
   stake
     .command("cancel <validator> <amount>")
-    .description("leave stake that is on its way out where it was")
-    .option("--height <n>", "when it began to leave, where several did")
+    .description("cancel an unbonding")
+    .option("--height <n>", "the unbonding's creation height, if there are several")
     .action(
       run(({ commands, context, args: [validator = "", amount = ""], own: { height } }) =>
         commands.cancelUnbonding(context, {
@@ -49,12 +49,12 @@ export function defineStake(stake: Command): void {
 function defineEarnings(stake: Command): void {
   stake
     .command("rewards [who]")
-    .description("what stake has earned and nobody has withdrawn")
+    .description("show outstanding rewards")
     .action(run(({ commands, context, args: [who] }) => commands.showRewards(context, who)));
   stake
     .command("withdraw [validator]")
-    .description("have rewards paid out: of one validator, or of all")
-    .option("--commission", "an operator's commission too")
+    .description("withdraw rewards from one validator, or from all")
+    .option("--commission", "also withdraw an operator's commission")
     .action(
       run(({ commands, context, args: [validator], own }) =>
         commands.withdrawRewards(context, { validator, commission: own["commission"] === true }),
@@ -62,21 +62,21 @@ function defineEarnings(stake: Command): void {
     );
   stake
     .command("positions [who]")
-    .description("what is at stake with whom, and what is leaving")
+    .description("show delegations and unbondings")
     .action(run(({ commands, context, args: [who] }) => commands.showPositions(context, who)));
 }
 
 export function defineValidator(validator: Command): void {
   validator
     .command("create <amount>")
-    .description("become a validator with so much at stake")
+    .description("create a validator with this self-delegation")
     .requiredOption("--pubkey <key>", "what `pyralogd show-validator` prints, or a file with it")
-    .option("--name <text>", "what it is called (default: the key's name)", "")
-    .option("--commission <part>", "of what its delegators earn", "0.05")
-    .option("--commission-max <part>", "never more than that", "0.2")
-    .option("--commission-step <part>", "no more of a change in a day", "0.01")
-    .option("--website <url>", "where people read about it", "")
-    .option("--details <text>", "what people should know", "")
+    .option("--name <text>", "the validator's name (default: the key's name)", "")
+    .option("--commission <part>", "the commission rate", "0.05")
+    .option("--commission-max <part>", "the maximum commission rate", "0.2")
+    .option("--commission-step <part>", "the maximum daily change of the rate", "0.01")
+    .option("--website <url>", "the validator's website", "")
+    .option("--details <text>", "a description", "")
     .action(
       run(({ commands, context, args: [amount = ""], own }) =>
         commands.createValidator(context, {
@@ -93,11 +93,11 @@ export function defineValidator(validator: Command): void {
     );
   validator
     .command("edit")
-    .description("change what it says of itself, or its commission once a day")
-    .option("--name <text>")
-    .option("--website <url>")
-    .option("--details <text>")
-    .option("--commission <part>")
+    .description("change the description or, once a day, the commission")
+    .option("--name <text>", "the validator's name")
+    .option("--website <url>", "the validator's website")
+    .option("--details <text>", "a description")
+    .option("--commission <part>", "the commission rate")
     .action(
       run(({ commands, context, own }) => {
         const given = (name: string): string | undefined =>
@@ -109,10 +109,10 @@ export function defineValidator(validator: Command): void {
     );
   validator
     .command("unjail")
-    .description("come back after a jail whose time is over")
+    .description("unjail the validator after its jail period")
     .action(run(({ commands, context }) => commands.unjail(context)));
   validator
     .command("show [validator]")
-    .description("one validator, whole")
+    .description("show a validator")
     .action(run(({ commands, context, args: [text] }) => commands.showValidator(context, text)));
 }
