@@ -1,0 +1,48 @@
+/** Generates docs/reference/configuration.md from the definitions of the node's settings. */
+import { settingKey, settingVariable } from "../../node/src/config/setting.ts";
+import {
+  sectionAbout,
+  settingsListed,
+  type SettingListed,
+} from "../../node/src/config/settings.ts";
+import { code, generatedBy, prose, table } from "./markdown.ts";
+
+const introduction = `A node reads \`config/config.toml\` and \`config/app.toml\` in its home: \`--home\`, else \`PYRALOG_HOME\`, else \`./.pyralog\` or \`~/.pyralog\`. A flag of \`pyralogd start\` (\`--p2p.laddr VALUE\`) overrides the environment variable, which overrides the file. \`pyralogd config validate\` reports every mistake.
+
+Durations are a whole number with \`ms\`, \`s\`, \`m\` or \`h\`. In flags and variables, lists are separated by commas. Parameters that all nodes must agree on are in genesis, not here. The wallet has [its own settings](../guides/holders/wallet.md).`;
+
+export function configurationPage(): string {
+  const sections = new Map<string, SettingListed[]>();
+  for (const listed of settingsListed()) {
+    const { file, section } = listed.place;
+    const title = section === "" ? file : `${file}: ${section}`;
+    sections.set(title, [...(sections.get(title) ?? []), listed]);
+  }
+  return [
+    "# Configuration reference",
+    introduction,
+    generatedBy(".ci/reference/configuration.ts"),
+    ...[...sections].flatMap(([title, listed]) => [
+      `## ${title}`,
+      prose(sectionAbout[listed[0]?.place.section ?? ""] ?? ""),
+      table(["setting", "default", "environment variable", "meaning"], listed.map(rowOf)),
+    ]),
+  ].join("\n\n");
+}
+
+function rowOf({ place, setting }: SettingListed): readonly string[] {
+  return [
+    code(settingKey(place, setting.name)),
+    code(JSON.stringify(setting.initial)),
+    code(settingVariable(place, setting.name)),
+    prose(setting.about) + rangeOf(setting.wanted),
+  ];
+}
+
+/** The bounds of a number, as its error message states them. */
+function rangeOf(wanted: string): string {
+  const [, min, max] = /whole number from (\d+) to (\d+)/.exec(wanted) ?? [];
+  if (min === undefined || max === undefined) return "";
+  if (Number(max) < Number.MAX_SAFE_INTEGER) return ` From ${min} to ${max}.`;
+  return min === "0" ? "" : ` At least ${min}.`;
+}
