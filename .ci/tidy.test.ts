@@ -99,7 +99,7 @@ function* deadCitations(path: string, text: string): Generator<string> {
       const { file, heading, record } = groups ?? {};
       const isHere =
         (file !== undefined && hasDocument(file, heading)) ||
-        (record !== undefined && globSync(`chain/docs/adr/${record}-*.md`).length === 1) ||
+        (record !== undefined && globSync(`docs/internals/adr/${record}-*.md`).length === 1) ||
         (cited === "§" && numberedWorks.test(words.slice(0, index)));
       if (!isHere) yield `${path}: cites ${cited}, which is not here`;
     }

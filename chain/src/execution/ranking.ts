@@ -1,5 +1,5 @@
 /**
- * The order in which a proposer tries transactions (chain/docs/adr/016-cpu-meter.md). Those in a
+ * The order in which a proposer tries transactions (ADR 016). Those in a
  * module's own form compete by fee per share of the block, in gas or in CPU units, whichever share
  * is larger. All others keep their place, and each sender keeps its order. Nothing here is a rule
  * of the chain: validators check only that the block's meters hold.

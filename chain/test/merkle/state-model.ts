@@ -33,7 +33,7 @@ export interface PlacedLeaf {
   readonly hash: Uint8Array;
 }
 
-/** The root as `chain/docs/state.md` defines it, word by word. */
+/** The root as `docs/internals/state.md` defines it, word by word. */
 export function rootOfLeaves(leaves: readonly PlacedLeaf[], depth = 0): Uint8Array {
   const [first] = leaves;
   if (first === undefined) return new Uint8Array(32);

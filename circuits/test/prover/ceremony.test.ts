@@ -21,8 +21,8 @@ import { endCurve } from "./end-curve.ts";
 
 const run = promisify(execFile);
 const snarkjs = join(dirname(createRequire(import.meta.url).resolve("snarkjs")), "cli.cjs");
-const readme = readFileSync(new URL("../../README.md", import.meta.url), "utf8");
-const commands = [...readme.matchAll(/^npx snarkjs (.+)$/gm)].map(([, command = ""]) => command);
+const page = readFileSync(new URL("../../../docs/internals/circuits.md", import.meta.url), "utf8");
+const commands = [...page.matchAll(/^npx snarkjs (.+)$/gm)].map(([, command = ""]) => command);
 const people = ["alice", "bob", "carol"];
 const beacon = "0123456789abcdef";
 
@@ -35,7 +35,7 @@ const tiny = new Map([
   ],
 ]);
 
-describe("the ceremony in the README", function () {
+describe("the ceremony in the manual", function () {
   this.timeout(600_000);
   const folder = mkdtempSync(join(tmpdir(), "pyralog-ceremony-"));
   const drawn: string[] = [];

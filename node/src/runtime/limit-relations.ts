@@ -24,7 +24,7 @@ export function relations(limits: Limits): readonly Relation[] {
     ...betweenMachines(limits),
     ...forClients(limits),
     [
-      `what peers and clients make a node hold is below ${strangersBytesMax / mebibyte} MiB`,
+      `worst-case buffer memory is below ${strangersBytesMax / mebibyte} MiB`,
       heldForOthers(limits).reduce((sum, [, bytes]) => sum + bytes, 0) < strangersBytesMax,
     ],
   ];
@@ -65,7 +65,7 @@ function onTheWire(limits: Limits): readonly Relation[] {
       "a sync message holds the largest block and its commit",
       sync >= Number(blockBytesCarried) + commitBytes + wrapBytes,
     ],
-    ["blocks held for later are more than one message", blocks.heldBytesMax >= sync],
+    ["the block sync buffer holds at least one message", blocks.heldBytesMax >= sync],
     ["a peer is read as fast as it serves blocks", receive.sync.bytesPerSecond >= served],
     [
       "a peer is read as fast as it serves transactions",
@@ -75,7 +75,7 @@ function onTheWire(limits: Limits): readonly Relation[] {
       "a full queue of consensus messages is read within a second",
       receive.consensus.bytesPerSecond >= queues.consensus.bytesMax,
     ],
-    ["a block arrives before it is given up", messageMs > blocks.timeoutMaxMs],
+    ["a block request times out before its message does", messageMs > blocks.timeoutMaxMs],
   ];
 }
 
@@ -104,7 +104,7 @@ function betweenMachines(limits: Limits): readonly Relation[] {
   const inbound = limits["node/io"].inboundMax;
   return [
     [
-      "the pool takes no transaction that a block may not hold",
+      "the mempool accepts no transaction too large for a block",
       mempool.txBytesMax <= execution.txBytesMax,
     ],
     [
@@ -114,30 +114,33 @@ function betweenMachines(limits: Limits): readonly Relation[] {
     ["evidence fits the default block", evidence.maxBytes < block.maxBytes],
     ["the default block can be fetched", block.maxBytes <= blockBytesCarried],
     [
-      "what can be fetched is within what can be a block",
+      "the largest fetchable block is within the block size limit",
       blockBytesCarried <= BigInt(blockBytesMax),
     ],
     ["the parts of the largest block have indexes", partsMax * partBytesMax >= blockBytesMax],
     [
-      "decoded transactions and verdicts are remembered from the pool into the block",
+      "the decoded transaction cache covers the mempool's count",
       execution.transactionsRemembered >= mempool.txsMax,
     ],
     [
-      "however large they are, so that no recheck decodes them again",
+      "the decoded transaction cache covers the mempool's bytes",
       execution.transactionBytesRemembered >= mempool.poolBytesMax,
     ],
-    ["held parts are more than are under way", consensus.heldPartBytesMax >= 8 * partBytesMax],
     [
-      "a peer's waiting messages hold what is under way to it",
+      "the buffer for unknown parts holds at least eight parts",
+      consensus.heldPartBytesMax >= 8 * partBytesMax,
+    ],
+    [
+      "a peer's input queue holds the parts in flight",
       drivers.peerInputBytesMax >= gossip.partsUnderWayMax * partBytesMax,
     ],
-    ["unfit parts are counted for every peer", consensus.unverifiedPeersMax >= inbound],
+    ["unknown parts are counted for every peer", consensus.unverifiedPeersMax >= inbound],
     [
-      "every peer's evidence waits for its check",
+      "the evidence queue holds every peer's unchecked evidence",
       drivers.evidenceChecksQueuedMax >= relay.checkingAllMax,
     ],
     [
-      "every block that is asked for waits for its loading",
+      "the block load queue holds every requested block",
       drivers.blockLoadsQueuedMax >= limits["chain/sync"].loadsMax,
     ],
   ];
@@ -153,12 +156,12 @@ function forClients(limits: Limits): readonly Relation[] {
       rpc.bodyBytesInFlightMax >= 16 * base64Bytes,
     ],
     [
-      "an answer in flight holds the largest block in base64",
+      "the response buffer holds the largest block in base64",
       rpc.replyBytesInFlightMax >=
         (Number(limits["chain/types"].blockBytesCarried) * 4) / 3 + mebibyte,
     ],
     [
-      "a message that is read slowly outlasts a request",
+      "the peer message timeout exceeds the HTTP request timeout",
       limits["node/io"].messageMs > rpc.requestTimeoutMs,
     ],
   ];
@@ -178,25 +181,19 @@ export function heldForOthers(
   const peers = io.inboundMax;
   return [
     // One window waits in the inbox, and the next in the stream.
-    ["streams that are paused", peers * channels * 2 * io.windowBytes],
-    ["messages that have not arrived whole", io.unfinishedBytesMax + messageBytesMax.sync],
-    [
-      "messages that peers have not taken",
-      io.queuedBytesMax + peers * channels * io.queuedBytesAlways,
-    ],
-    [
-      "messages that wait for consensus",
-      peers * limits["node/validator/drivers"].peerInputBytesMax,
-    ],
+    ["paused peer streams", peers * channels * 2 * io.windowBytes],
+    ["incomplete peer messages", io.unfinishedBytesMax + messageBytesMax.sync],
+    ["peer send queues", io.queuedBytesMax + peers * channels * io.queuedBytesAlways],
+    ["consensus input queues", peers * limits["node/validator/drivers"].peerInputBytesMax],
     ["parts of unknown blocks", consensus.unverifiedPeersMax * consensus.heldPartBytesMax],
-    ["blocks that came ahead of their turn", sync.heldBytesMax + messageBytesMax.sync],
-    ["bodies of requests", rpc.bodyBytesInFlightMax],
-    ["answers that clients have not taken", rpc.replyBytesInFlightMax],
-    ["events that clients have not taken", rpc.socketBuffersBytesMax],
-    ["WebSocket messages that have not arrived whole", rpc.socketUnreadBytesMax],
-    ["events that have not been matched", rpc.eventBytesQueuedMax],
-    ["small data requests beyond their budget", grpc.callsMax * grpc.requestBytesAlways],
-    ["requests for data that have not been taken", grpc.requestBytesInFlightMax],
-    ["data that clients have not taken", grpc.replyBytesOverdrawnMax],
+    ["blocks fetched ahead by block sync", sync.heldBytesMax + messageBytesMax.sync],
+    ["HTTP request bodies", rpc.bodyBytesInFlightMax],
+    ["unread HTTP responses", rpc.replyBytesInFlightMax],
+    ["unread WebSocket events", rpc.socketBuffersBytesMax],
+    ["incomplete WebSocket messages", rpc.socketUnreadBytesMax],
+    ["events awaiting subscription matching", rpc.eventBytesQueuedMax],
+    ["small data port requests beyond the budget", grpc.callsMax * grpc.requestBytesAlways],
+    ["data port requests in flight", grpc.requestBytesInFlightMax],
+    ["unread data port responses", grpc.replyBytesOverdrawnMax],
   ];
 }

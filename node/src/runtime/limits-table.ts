@@ -1,7 +1,7 @@
 /**
  * Every bound of a node in one table, wherever it is declared. Each part asserts its own
  * relations when loaded; those between parts are asserted by `limit-relations.ts`, before a node
- * starts. `node/docs/limits.md` shows them.
+ * starts. `docs/reference/limits.md` shows them.
  */
 import { consensusLimits } from "@pyralog/chain/consensus";
 import { createRelayLimits, evidenceLimits } from "@pyralog/chain/evidence";

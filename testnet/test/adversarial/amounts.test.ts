@@ -1,4 +1,4 @@
-/** Cases 10, 12, 13 and 16 of `testnet/docs/attacks.md`: sequences, gas and amounts at their edges. */
+/** Cases 10, 12, 13 and 16 of `docs/internals/attacks.md`: sequences, gas and amounts at their edges. */
 import assert from "node:assert/strict";
 import { consensusParamsDefault } from "@pyralog/chain/types";
 import fc from "fast-check";

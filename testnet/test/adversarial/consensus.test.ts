@@ -1,4 +1,4 @@
-/** Cases 59 to 64 and 66 of `testnet/docs/attacks.md`: validators, time, proofs, turns, extensions. */
+/** Cases 59 to 64 and 66 of `docs/internals/attacks.md`: validators, time, proofs, turns, extensions. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { Bech32Error, bech32FromBytes, bytesFromBech32 } from "@pyralog/chain/crypto";

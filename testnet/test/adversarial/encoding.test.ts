@@ -1,4 +1,4 @@
-/** Cases 4 to 7, 14, 15 and 36 of `testnet/docs/attacks.md`: bytes that two decoders read otherwise. */
+/** Cases 4 to 7, 14, 15 and 36 of `docs/internals/attacks.md`: bytes that two decoders read otherwise. */
 import assert from "node:assert/strict";
 import { TxBody, TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";
 import { bytesFromText, concatBytes } from "@pyralog/chain/base";

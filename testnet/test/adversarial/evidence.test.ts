@@ -1,4 +1,4 @@
-/** Case 58 of `testnet/docs/attacks.md`: evidence that proves nothing, or nothing new. */
+/** Case 58 of `docs/internals/attacks.md`: evidence that proves nothing, or nothing new. */
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { hexFromBytes } from "@pyralog/chain/base";

@@ -1,4 +1,4 @@
-/** Cases 68 and 70 of `testnet/docs/attacks.md`, as far as they are about peers' frames. */
+/** Cases 68 and 70 of `docs/internals/attacks.md`, as far as they are about peers' frames. */
 import assert from "node:assert/strict";
 import { FrameReader } from "@pyralog/node/io";
 import { createPrng } from "@pyralog/chain/base";

@@ -1,4 +1,4 @@
-/** Cases 27, 30, 31 and 34 of `testnet/docs/attacks.md`: what clients do to sockets. */
+/** Cases 27, 30, 31 and 34 of `docs/internals/attacks.md`: what clients do to sockets. */
 import assert from "node:assert/strict";
 import { connect, type Socket } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";

@@ -53,7 +53,7 @@ describe("holdsPhrase", () => {
 
   it("leaves prose alone, in long texts too", async () => {
     const root = new URL("../../../", import.meta.url);
-    for (const file of ["README.md", "LICENSE", "chain/docs/consensus.md"]) {
+    for (const file of ["README.md", "LICENSE", "docs/internals/consensus.md"]) {
       assert.equal(await holdsPhrase(readFileSync(new URL(file, root), "utf8")), false, file);
     }
     for (const memo of [

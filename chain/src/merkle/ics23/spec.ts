@@ -47,7 +47,7 @@ export const lengthOps = {
 /** The root of a tree without leaves, and what stands for an empty side. */
 export const emptyRoot: Uint8Array = new Uint8Array(32);
 
-/** T of the leaf form (`chain/docs/state.md`). */
+/** T of the leaf form (`docs/internals/state.md`). */
 export const leafTag: Uint8Array = sha256(bytesFromText("pyralog.state.leaf.v1"));
 
 /** leaf = sha256(T ‖ sha256(key) ‖ sha256(value)), inner = sha256(left ‖ right). */

@@ -1,6 +1,6 @@
 /**
  * The state that the app hash is the root of: a binary Merkle tree over hashed keys in which
- * subtrees of one leaf are collapsed to that leaf (`chain/docs/state.md`). Nodes live in typed
+ * subtrees of one leaf are collapsed to that leaf (`docs/internals/state.md`). Nodes live in typed
  * arrays and are shared by the versions that have them; keys are indexed in byte order for scans;
  * values stay in the application's table, with what each version replaced beside them.
  */

@@ -1,6 +1,6 @@
 /**
  * What a class of faults is: something that begins at a moment, lasts a while and ends. Classes
- * carry the names of `testnet/docs/simulating.md`, and a seed draws which of them it uses.
+ * carry the names of `docs/internals/simulator.md`, and a seed draws which of them it uses.
  */
 import type { Prng } from "@pyralog/chain/base";
 import type { SimWorld } from "../ports/index.ts";
