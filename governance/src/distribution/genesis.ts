@@ -34,12 +34,13 @@ import { slashWire } from "./wire.ts";
 interface Source {
   readonly genesis: GenesisNode;
   readonly services: DistributionServices;
+  readonly version: number;
 }
 
 export function initGenesis(context: GenesisContext, source: Source): void {
   const { store, block } = context;
   const { genesis } = source;
-  writeParams(store, paramsFromGenesis(genesis.at("params")));
+  writeParams(store, paramsFromGenesis(genesis.at("params"), source.version));
   if (genesis.at("exported").flag(false)) keepRewards(context, source);
   else startRewards(context, source.services);
   for (const node of genesis.at("delegator_withdraw_infos").items()) {

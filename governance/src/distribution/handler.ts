@@ -44,14 +44,17 @@ function response(name: string): Response {
   return emptyResponseWire(`cosmos.distribution.v1beta1.${name}Response`);
 }
 
-export function distributionMessages(services: DistributionServices): readonly MessageType[] {
+export function distributionMessages(
+  services: DistributionServices,
+  version: number,
+): readonly MessageType[] {
   return [
     setWithdrawAddress(services),
     withdrawReward(services),
     withdrawCommission(services),
     fundPool(services),
     spendPool(services),
-    updateParams,
+    updateParams(version),
   ];
 }
 
@@ -191,28 +194,29 @@ function takeFromPool({ store }: Context, amount: Coins): void {
   writeCoins(store, { key: poolKey, coins: subtract(pool, asked) });
 }
 
-const updateParams: MessageType = defineMessage({
-  module: "distribution",
-  wire: updateParamsWire,
-  response: response("MsgUpdateParams"),
-  aminoName: "cosmos-sdk/distribution/MsgUpdateParams",
-  amino: ({ authority, params }) => ({
-    authority: aminoText(authority),
-    params: {
-      community_tax: decimalToText(params.communityTax),
-      base_proposer_reward: decimalToText(params.baseProposerReward),
-      bonus_proposer_reward: decimalToText(params.bonusProposerReward),
-      withdraw_addr_enabled: params.withdrawAddrEnabled || undefined,
+const updateParams = (version: number): MessageType =>
+  defineMessage({
+    module: "distribution",
+    wire: updateParamsWire,
+    response: response("MsgUpdateParams"),
+    aminoName: "cosmos-sdk/distribution/MsgUpdateParams",
+    amino: ({ authority, params }) => ({
+      authority: aminoText(authority),
+      params: {
+        community_tax: decimalToText(params.communityTax),
+        base_proposer_reward: decimalToText(params.baseProposerReward),
+        bonus_proposer_reward: decimalToText(params.bonusProposerReward),
+        withdraw_addr_enabled: params.withdrawAddrEnabled || undefined,
+      },
+    }),
+    parse: ({ authority, params }, addresses) => ({
+      authority: addresses.require(authority, "authority"),
+      params: checkParams(params, version),
+    }),
+    signers: ({ authority }) => [authority],
+    execute(context, { authority, params }) {
+      requireAuthority(context, authority);
+      writeParams(context.store, params);
+      return {};
     },
-  }),
-  parse: ({ authority, params }, addresses) => ({
-    authority: addresses.require(authority, "authority"),
-    params: checkParams(params),
-  }),
-  signers: ({ authority }) => [authority],
-  execute(context, { authority, params }) {
-    requireAuthority(context, authority);
-    writeParams(context.store, params);
-    return {};
-  },
-});
+  });

@@ -17,12 +17,12 @@ export type { DistributionServices } from "./payout.ts";
 export function createDistributionModule(services: DistributionServices, version: number): Module {
   return {
     name: "distribution",
-    messages: distributionMessages(services),
+    messages: distributionMessages(services, version),
     queries: distributionQueries(services),
     accounts: [{ name: "distribution", permissions: [] }],
     invariants: distributionInvariants(services),
     initGenesis(context, genesis) {
-      initGenesis(context, { genesis, services });
+      initGenesis(context, { genesis, services, version });
       return [];
     },
     exportGenesis,

@@ -20,8 +20,17 @@ export function writeParams(store: Store, params: ParamsMessage): void {
   store.write(paramsKey, { codec: paramsWire, value: params });
 }
 
-/** Rewards for proposers are the SDK's past: it keeps the fields and ignores them, as here. */
-export function paramsFromGenesis(node: GenesisNode): ParamsMessage {
+/** The SDK has deprecated these fields. Version 1 ignored them; later versions require zero. */
+const proposerRewards = [
+  ["base_proposer_reward", "baseProposerReward"],
+  ["bonus_proposer_reward", "bonusProposerReward"],
+] as const;
+const noProposerReward = "write 0: proposers get no extra reward";
+
+export function paramsFromGenesis(node: GenesisNode, version: number): ParamsMessage {
+  for (const [name] of version >= 2 ? proposerRewards : []) {
+    if (decimalFromGenesis(node.at(name), 0n) !== 0n) node.at(name).refuse(noProposerReward);
+  }
   const tax = decimalFromGenesis(node.at("community_tax"), decimalOne / 50n);
   if (tax > decimalOne) node.at("community_tax").refuse("write 0 to 1");
   return {
@@ -33,7 +42,11 @@ export function paramsFromGenesis(node: GenesisNode): ParamsMessage {
 }
 
 /** @throws TxError `INVALID_REQUEST` */
-export function checkParams(params: ParamsMessage): ParamsMessage {
+export function checkParams(params: ParamsMessage, version: number): ParamsMessage {
+  for (const [name, field] of version >= 2 ? proposerRewards : []) {
+    if (params[field] === "" || decimalFromWire(params[field], name) === 0n) continue;
+    throw new TxError(refusals.INVALID_REQUEST, `${name}: ${noProposerReward}`);
+  }
   if (decimalFromWire(params.communityTax, "community tax") > decimalOne) {
     throw new TxError(refusals.INVALID_REQUEST, "community tax must be 0 to 1");
   }

@@ -152,7 +152,7 @@ export interface Execution {
 
 /** Runs messages as the governance account. @throws TxError; the caller reverts the writes. */
 export function executeMessages(context: Context, { messages, setup }: Execution): void {
-  checkMessages(context, messages);
+  checkMessages(context, { messages, version: setup.version });
   for (const message of messages) context.bind(message).execute(context);
   if (setup.version >= 2) requireDepositsCovered(context.store, setup.coins);
 }

@@ -46,19 +46,19 @@ import {
   voteWeightedWire,
 } from "./wire.ts";
 
-export function govMessages(coins: CoinKeeper): readonly MessageType[] {
+export function govMessages(coins: CoinKeeper, version: number): readonly MessageType[] {
   return [
-    submitNew(coins),
-    submitOld(coins),
+    submitNew(coins, version),
+    submitOld(coins, version),
     ...votes,
     ...deposits(coins),
     cancel(coins),
-    updateParams(coins),
-    execLegacyContent,
+    updateParams(coins, version),
+    execLegacyContent(version),
   ];
 }
 
-function submitNew(coins: CoinKeeper): MessageType {
+function submitNew(coins: CoinKeeper, version: number): MessageType {
   return defineMessage({
     module: "gov",
     wire: submitWire,
@@ -73,11 +73,13 @@ function submitNew(coins: CoinKeeper): MessageType {
       isExpedited: wire.expedited,
     }),
     signers: ({ proposer }) => [proposer],
-    execute: (context, submission) => ({ proposalId: submit(context, { ...submission, coins }) }),
+    execute: (context, submission) => ({
+      proposalId: submit(context, { ...submission, coins, version }),
+    }),
   });
 }
 
-function submitOld(coins: CoinKeeper): MessageType {
+function submitOld(coins: CoinKeeper, version: number): MessageType {
   return defineMessage({
     module: "gov",
     wire: oldSubmitWire,
@@ -99,7 +101,9 @@ function submitOld(coins: CoinKeeper): MessageType {
       isExpedited: false,
     }),
     signers: ({ proposer }) => [proposer],
-    execute: (context, submission) => ({ proposalId: submit(context, { ...submission, coins }) }),
+    execute: (context, submission) => ({
+      proposalId: submit(context, { ...submission, coins, version }),
+    }),
   });
 }
 
@@ -284,14 +288,14 @@ function cancel(coins: CoinKeeper): MessageType {
   });
 }
 
-function updateParams(coins: CoinKeeper): MessageType {
+function updateParams(coins: CoinKeeper, version: number): MessageType {
   return defineMessage({
     module: "gov",
     wire: updateParamsWire,
     response: emptyResponseWire("cosmos.gov.v1.MsgUpdateParamsResponse"),
     parse: ({ authority, params }, addresses) => ({
       authority: addresses.require(authority, "authority"),
-      params: checkParams(params),
+      params: checkParams(params, version),
     }),
     signers: ({ authority }) => [authority],
     execute(context, { authority, params }) {
@@ -319,19 +323,21 @@ function requireAffordable(
 }
 
 /** A text says all there is to do: nothing. */
-const execLegacyContent: MessageType = defineMessage({
-  module: "gov",
-  wire: legacyContentWire,
-  response: emptyResponseWire("cosmos.gov.v1.MsgExecLegacyContentResponse"),
-  parse({ content, authority }, addresses) {
-    if (content?.typeUrl !== `/${textProposalWire.name}`) {
-      throw new TxError(refusals.INVALID_REQUEST, "only texts come in this form");
-    }
-    return addresses.require(authority, "authority");
-  },
-  signers: (authority) => [authority],
-  execute(context, authority) {
-    requireAuthority(context, authority);
-    return {};
-  },
-});
+const execLegacyContent = (version: number): MessageType =>
+  defineMessage({
+    module: "gov",
+    wire: legacyContentWire,
+    response: emptyResponseWire("cosmos.gov.v1.MsgExecLegacyContentResponse"),
+    parse({ content, authority }, addresses) {
+      if (content?.typeUrl !== `/${textProposalWire.name}`) {
+        throw new TxError(refusals.INVALID_REQUEST, "only texts come in this form");
+      }
+      if (version >= 2) textProposalWire.decode(content.value);
+      return addresses.require(authority, "authority");
+    },
+    signers: (authority) => [authority],
+    execute(context, authority) {
+      requireAuthority(context, authority);
+      return {};
+    },
+  });

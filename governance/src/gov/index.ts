@@ -9,6 +9,7 @@ import { exportGenesis, initGenesis } from "./genesis.ts";
 import { govMessages } from "./handler.ts";
 import { govInvariants } from "./invariants.ts";
 import { oldGovQueries } from "./old-queries.ts";
+import { clearCancelDest } from "./params.ts";
 import { govQueries } from "./queries.ts";
 import { tryProposal } from "./try-proposal.ts";
 
@@ -21,7 +22,7 @@ export function createGovModule(services: GovServices, version: number): Module 
   const { coins, staking } = services;
   return {
     name: "gov",
-    messages: govMessages(coins),
+    messages: govMessages(coins, version),
     queries: [...govQueries(staking), ...oldGovQueries(staking), tryProposal(setup)],
     // The account is older than the module: it is the authority of every chain.
     accounts: [],
@@ -31,7 +32,10 @@ export function createGovModule(services: GovServices, version: number): Module 
       return [];
     },
     exportGenesis: (context) => exportGenesis(context, coins),
-    migrate: (context) => repairEscrow(context, coins),
+    migrate(context) {
+      repairEscrow(context, coins);
+      clearCancelDest(context.store);
+    },
     *endBlock(context) {
       yield* concludeAll(context, setup);
       return [];

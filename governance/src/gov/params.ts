@@ -29,6 +29,12 @@ export function writeParams(store: Store, params: Params): void {
   store.write(paramsKey, { codec: paramsWire, value: params });
 }
 
+/** Version 1 stored a voted `proposal_cancel_dest`, and never used it. */
+export function clearCancelDest(store: Store): void {
+  const params = readParams(store);
+  if (params.proposalCancelDest !== "") writeParams(store, { ...params, proposalCancelDest: "" });
+}
+
 type Ratio =
   | "quorum"
   | "threshold"
@@ -92,7 +98,11 @@ function depositFrom(
 }
 
 /** @throws TxError `INVALID_REQUEST` */
-export function checkParams(params: Params): Params {
+export function checkParams(params: Params, version: number): Params {
+  if (version >= 2 && params.proposalCancelDest !== "") {
+    const detail = "proposal_cancel_dest must be empty: the charge for cancelling is always burnt";
+    throw new TxError(refusals.INVALID_REQUEST, detail);
+  }
   coinsFromMessage(params.minDeposit);
   coinsFromMessage(params.expeditedMinDeposit);
   const fault = faultOf(params);

@@ -1,5 +1,5 @@
 /** A new proposal: what it would do is checked now, and done when enough people agree. */
-import type { Any } from "@pyralog/chain/codec";
+import { CodecError, type Any } from "@pyralog/chain/codec";
 import { bytesFromText, equalBytes } from "@pyralog/chain/base";
 import {
   addCoins,
@@ -38,11 +38,14 @@ export interface Submission {
 }
 
 /** Answers with the proposal's number. */
-export function submit(context: Context, of: Submission & { readonly coins: CoinKeeper }): bigint {
+export function submit(
+  context: Context,
+  of: Submission & { readonly coins: CoinKeeper; readonly version: number },
+): bigint {
   const { store, block, events } = context;
   const { proposer, messages, deposit, isExpedited, coins } = of;
   checkTexts(of);
-  checkMessages(context, messages);
+  checkMessages(context, of);
   const params = readParams(store);
   checkDeposit(params, { amount: deposit, isExpedited, isFirst: true });
   const id = takeId(store);
@@ -94,15 +97,29 @@ function checkTexts(of: Submission): void {
 }
 
 /** @throws TxError where the governance account could not send one of them. */
-export function checkMessages(context: Context, messages: readonly Any[]): void {
+export function checkMessages(
+  context: Context,
+  { messages, version }: { readonly messages: readonly Any[]; readonly version: number },
+): void {
   if (messages.length > messagesMax) {
     throw new TxError(refusals.INVALID_REQUEST, `more than ${messagesMax} messages`);
   }
   for (const message of messages) {
-    const [signer, ...others] = context.bind(message).signers;
+    const [signer, ...others] = (version >= 2 ? decoded(context, message) : context.bind(message))
+      .signers;
     if (signer !== undefined && others.length === 0 && equalBytes(signer, govAccount)) continue;
     const got = signer === undefined ? "nobody" : context.block.addresses.text(signer);
     throw new TxError(govRefusals.FOREIGN_SIGNER, `${message.typeUrl}: ${got}`);
+  }
+}
+
+/** Version 1 answered malformed bytes with `INTERNAL`. @throws TxError */
+function decoded(context: Context, message: Any): ReturnType<Context["bind"]> {
+  try {
+    return context.bind(message);
+  } catch (error) {
+    if (!(error instanceof CodecError)) throw error;
+    throw new TxError(refusals.TX_DECODE, `${message.typeUrl}: ${error.message}`);
   }
 }
 

@@ -11,7 +11,10 @@ import {
   decimalToText,
   defineMessage,
   defineQuery,
+  refusals,
   requireAuthority,
+  TxError,
+  type MessageType,
   type Module,
   type QueryMethod,
 } from "@pyralog/chain/execution";
@@ -29,34 +32,39 @@ import { queryWires, updateParamsWire } from "./wire.ts";
 export type { MintServices } from "./inflate.ts";
 export * as mintWires from "./wire.ts";
 
-const updateParams = defineMessage({
-  module: "mint",
-  wire: updateParamsWire,
-  response: emptyResponseWire("cosmos.mint.v1beta1.MsgUpdateParamsResponse"),
-  aminoName: "cosmos-sdk/x/mint/MsgUpdateParams",
-  amino: ({ authority, params }) => ({
-    authority: aminoText(authority),
-    params: {
-      mint_denom: params.mintDenom,
-      inflation_rate_change: decimalToText(params.inflationRateChange),
-      inflation_max: decimalToText(params.inflationMax),
-      inflation_min: decimalToText(params.inflationMin),
-      goal_bonded: decimalToText(params.goalBonded),
-      blocks_per_year: params.blocksPerYear.toString(),
+/** Version 1 ignored another `mint_denom`. */
+const updateParams = (version: number): MessageType =>
+  defineMessage({
+    module: "mint",
+    wire: updateParamsWire,
+    response: emptyResponseWire("cosmos.mint.v1beta1.MsgUpdateParamsResponse"),
+    aminoName: "cosmos-sdk/x/mint/MsgUpdateParams",
+    amino: ({ authority, params }) => ({
+      authority: aminoText(authority),
+      params: {
+        mint_denom: params.mintDenom,
+        inflation_rate_change: decimalToText(params.inflationRateChange),
+        inflation_max: decimalToText(params.inflationMax),
+        inflation_min: decimalToText(params.inflationMin),
+        goal_bonded: decimalToText(params.goalBonded),
+        blocks_per_year: params.blocksPerYear.toString(),
+      },
+    }),
+    parse({ authority, params }, addresses) {
+      checkParams(params);
+      return { authority: addresses.require(authority, "authority"), params };
     },
-  }),
-  parse({ authority, params }, addresses) {
-    checkParams(params);
-    return { authority: addresses.require(authority, "authority"), params };
-  },
-  signers: ({ authority }) => [authority],
-  execute(context, { authority, params }) {
-    requireAuthority(context, authority);
-    const { mintDenom } = readParams(context.store);
-    writeParams(context.store, { ...params, mintDenom });
-    return {};
-  },
-});
+    signers: ({ authority }) => [authority],
+    execute(context, { authority, params }) {
+      requireAuthority(context, authority);
+      const { mintDenom } = readParams(context.store);
+      if (version >= 2 && params.mintDenom !== "" && params.mintDenom !== mintDenom) {
+        throw new TxError(refusals.INVALID_REQUEST, `mint_denom cannot change: write ${mintDenom}`);
+      }
+      writeParams(context.store, { ...params, mintDenom });
+      return {};
+    },
+  });
 
 const path = (method: string): string => `/cosmos.mint.v1beta1.Query/${method}`;
 
@@ -80,10 +88,10 @@ const queries: readonly QueryMethod[] = [
   }),
 ];
 
-export function createMintModule(services: MintServices): Module {
+export function createMintModule(services: MintServices, version: number): Module {
   return {
     name: "mint",
-    messages: [updateParams],
+    messages: [updateParams(version)],
     queries,
     accounts: [{ name: "mint", permissions: ["minter"] }],
     invariants: [],

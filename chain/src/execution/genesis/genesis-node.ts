@@ -29,6 +29,8 @@ const shownMax = 100;
 export class GenesisNode {
   readonly path: string;
   readonly #value: unknown;
+  /** The paths read so far inside any `params` of the document. */
+  #paramsRead: Set<string> | undefined;
 
   constructor(path: string, value: unknown) {
     this.path = path;
@@ -58,12 +60,37 @@ export class GenesisNode {
   /** The member of that name; absent where this is absent or has none. */
   at(name: string): GenesisNode {
     const path = `${this.path}.${name}`;
+    this.#paramsRead ??= new Set();
+    if (this.path.endsWith(".params")) this.#paramsRead.add(path);
     if (this.isAbsent) return new GenesisNode(path, undefined);
     const value = this.#value;
     if (typeof value !== "object" || value === null || Array.isArray(value)) {
       return this.refuse("write an object");
     }
-    return new GenesisNode(path, Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined);
+    const member: unknown = Object.hasOwn(value, name) ? Reflect.get(value, name) : undefined;
+    const node = new GenesisNode(path, member);
+    node.#paramsRead = this.#paramsRead;
+    return node;
+  }
+
+  /**
+   * Refuses a member of this section's `params` that its module has not read. An empty one passes,
+   * as the SDK writes those for features that are unused.
+   */
+  refuseUnreadParams(): void {
+    const params = this.at("params");
+    const prefix = `${params.path}.`;
+    const known = [...(this.#paramsRead ?? [])]
+      .filter((path) => path.startsWith(prefix))
+      .map((path) => path.slice(prefix.length));
+    for (const name of params.names()) {
+      const node = params.at(name);
+      const value = node.#value;
+      const isEmpty = node.isAbsent || value === "" || (Array.isArray(value) && value.length === 0);
+      if (isEmpty || known.includes(name)) continue;
+      const list = known.length === 0 ? "none" : known.join(", ");
+      node.refuse(`remove it: the parameters are ${list}`);
+    }
   }
 
   /** The names of an object's members, in the document's order. */

@@ -46,6 +46,10 @@ export function runGenesis(
   const validators = modules.flatMap((module) =>
     module.initGenesis(context, genesis.at(module.name)),
   );
+  // A genesis from before `hardening` must still start, whatever it holds.
+  if ((versions.get("upgrade") ?? 0) >= 2) {
+    for (const { name } of modules) genesis.at(name).refuseUnreadParams();
+  }
   const { store, block } = context;
   const view: InvariantView = { store, block, changes: (prefix) => overlay.changes(prefix) };
   for (const invariant of modules.flatMap((module) => module.invariants)) {

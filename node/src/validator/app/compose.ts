@@ -51,7 +51,7 @@ const lines: readonly Line[] = [
     create: ({ staking }, version) =>
       version === 1 ? createFirstStakingModule(coins) : createStakingModule(staking, version),
   },
-  { name: "mint", version: 1, create: ({ mint }) => createMintModule(mint) },
+  { name: "mint", version: 2, create: ({ mint }, version) => createMintModule(mint, version) },
   {
     name: "distribution",
     version: 2,
@@ -115,6 +115,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["upgrade", 2],
       ["consensus", 2],
       ["staking", 3],
+      ["mint", 2],
       ["distribution", 2],
       ["gov", 2],
     ]),
