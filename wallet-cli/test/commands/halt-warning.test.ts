@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
+import { aValidator } from "@pyralog/testnet/kit";
 import {
   createValidator,
   delegate,
@@ -15,10 +16,10 @@ import { aWallet, type Wallet } from "./a-wallet.ts";
 type Command = (context: Context) => Promise<void>;
 
 const creating =
-  (amount: string): Command =>
+  (amount: string, key: Uint8Array = Buffer.alloc(32, 7)): Command =>
   (context) => {
     const rates = { commission: "0.1", commissionMax: "0.2", commissionStep: "0.01" };
-    const publicKey = Buffer.alloc(32, 7).toString("base64");
+    const publicKey = Buffer.from(key).toString("base64");
     const texts = { name: "", website: "", details: "" };
     return createValidator(context, { amount, publicKey, ...rates, ...texts });
   };
@@ -54,6 +55,17 @@ describe("the warning before a stake change", function () {
     chain.unstaked.add("founder");
     assert.equal(await isWarned(creating("14pyr")), false);
     assert.equal(await isWarned(creating("15pyr")), true);
+    chain.unstaked.clear();
+  });
+
+  it("lets stake for a genesis validator's key replace its power", async () => {
+    const { publicKey } = aValidator("founder");
+    chain.unstaked.add("founder");
+    assert.equal(await isWarned(creating("500pyr", publicKey)), false);
+    chain.silent.add("c1");
+    assert.equal(await isWarned(creating("10pyr", publicKey)), false);
+    assert.equal(await isWarned(creating("9pyr", publicKey)), true);
+    chain.silent.clear();
     chain.unstaked.clear();
   });
 

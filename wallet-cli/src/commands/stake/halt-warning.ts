@@ -21,7 +21,12 @@ import { haltingPower, type Candidate } from "./silent-power.ts";
 
 /** What a transaction does to one validator. */
 export type StakeChange = { readonly operator: string } & (
-  | { readonly kind: "create"; readonly name: string; readonly tokens: bigint }
+  | {
+      readonly kind: "create";
+      readonly name: string;
+      readonly tokens: bigint;
+      readonly publicKey: Uint8Array;
+    }
   /** Negative if stake leaves. */
   | { readonly kind: "stake"; readonly tokens: bigint }
   | { readonly kind: "unjail" | "join" | "leave" }
@@ -120,7 +125,10 @@ function candidateOf(
 }
 
 function consensusAddressOf({ consensusPubkey }: StakingValidatorMessage): string {
-  const { key: bytes } = keyWire.decode(consensusPubkey?.value ?? new Uint8Array());
+  return addressOfKey(keyWire.decode(consensusPubkey?.value ?? new Uint8Array()).key);
+}
+
+function addressOfKey(bytes: Uint8Array): string {
   return hexFromBytes(validatorAddress(createPublicKey({ type: "ed25519", bytes }))).toUpperCase();
 }
 
@@ -134,7 +142,11 @@ function changed(
   switch (change.kind) {
     case "create": {
       const state = { isJailed: false, isAdmitted: isAdmitted(operator, registry) };
-      return [...candidates, { ...change, ...state, isSigning: false }];
+      // Stake for the key of a genesis validator replaces its fixed power; the same node signs.
+      const address = addressOfKey(change.publicKey);
+      const replaced = candidates.find((each) => state.isAdmitted && each.operator === address);
+      const others = candidates.filter((each) => each !== replaced);
+      return [...others, { ...change, ...state, isSigning: replaced?.isSigning ?? false }];
     }
     case "stake":
       return update(({ tokens }) => ({ tokens: tokens + change.tokens }));

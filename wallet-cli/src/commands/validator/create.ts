@@ -27,6 +27,7 @@ export async function createValidator(context: Context, asked: NewValidator): Pr
   const coin = amountFromText(asked.amount, chain.denominations);
   const name = asked.name === "" ? actor.name : asked.name;
   const operator = operatorAddress(actor.bytes, chain);
+  const publicKey = publicKeyFrom(asked.publicKey);
   const { createValidatorWire } = stakingWires;
   const value = createValidatorWire.encode({
     description: {
@@ -46,12 +47,12 @@ export async function createValidator(context: Context, asked: NewValidator): Pr
     validatorAddress: operator,
     pubkey: {
       typeUrl: "/cosmos.crypto.ed25519.PubKey",
-      value: keyWire.encode({ key: publicKeyFrom(asked.publicKey) }),
+      value: keyWire.encode({ key: publicKey }),
     },
     value: { denom: coin.denom, amount: coin.amount.toString() },
   });
   const message = { typeUrl: `/${createValidatorWire.name}`, value };
-  const changes = [{ kind: "create", operator, name, tokens: coin.amount }] as const;
+  const changes = [{ kind: "create", operator, name, tokens: coin.amount, publicKey }] as const;
   await act(context, { actor, messages: [message], spent: [coin], changes });
 }
 
