@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
-import { ClientError, DataNode } from "#client";
+import { DataNode } from "#client";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { findLocalNetwork } from "../local-network.ts";
 import { newPasswordFromFile } from "../password-file.ts";
+import { explained } from "./remedies.ts";
 
 /** Where a cluster's data is, and what opens it, as `etcdctl` is told too. */
 export interface DataPlace {
@@ -113,9 +114,4 @@ function passwordOf({ options, prompter }: Context, user: string): Promise<strin
   const { passwordFile } = options;
   if (passwordFile !== undefined) return Promise.resolve(newPasswordFromFile(passwordFile));
   return prompter.secret(`Password of ${user}`);
-}
-
-function explained(error: unknown): unknown {
-  const isNameless = error instanceof ClientError && error.message.includes("user name is empty");
-  return isNameless ? usage("the cluster has users; name one with --user NAME") : error;
 }

@@ -1,0 +1,29 @@
+/** The data port refuses in etcd's words, which clients match on. The wallet adds what to do. */
+import { ChainError } from "@pyralog/chain/base";
+import { usage } from "../command-error.ts";
+
+const remedies = new Map([
+  [
+    "database space exceeded",
+    "The cluster is out of space: delete records, then run `etcdctl compact REVISION`, " +
+      "`etcdctl defrag` and `etcdctl alarm disarm`",
+  ],
+  [
+    "cluster has not caught up with the chain",
+    "Try again. If it lasts, the node's log names the cause, such as a missing or replaced " +
+      "config/agent_key.json after a restore",
+  ],
+  ["key is held by a transaction across clusters", "Try again once the chain has decided it"],
+  ["transaction is not in doubt", "`pyralog cluster in-doubt` lists those that are"],
+]);
+
+export function explained(error: unknown): unknown {
+  if (!(error instanceof ChainError)) return error;
+  const { code, message, facts } = error;
+  if (message.includes("user name is empty")) {
+    return usage("the cluster has users; name one with --user NAME");
+  }
+  const remedy = [...remedies].find(([refusal]) => message.includes(refusal))?.[1];
+  if (remedy === undefined) return error;
+  return new ChainError({ code, message: `${message}. ${remedy}`, facts, cause: error });
+}
