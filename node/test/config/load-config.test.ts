@@ -81,6 +81,7 @@ describe("loadConfig", () => {
           "[rpc]",
           'laddr = "tcp://[::1]:80"',
           'cors_allowed_origins = ["https://a.example", "*"]',
+          'websocket_allowed_origins = ["http://localhost:*", "*.a.example", "http://[::1]:80"]',
           "[consensus]",
           'timeout_commit = "2m"',
         ].join("\n"),
@@ -90,6 +91,7 @@ describe("loadConfig", () => {
     assert.equal(config.general.logLevels, "consensus:debug,*:warn");
     assert.deepEqual(config.rpc.listen, { host: "::1", port: 80 });
     assert.deepEqual(config.rpc.corsAllowedOrigins, ["https://a.example", "*"]);
+    assert.equal(config.rpc.websocketAllowedOrigins.length, 3);
     assert.equal(config.consensus.commitTimeoutMs, 120_000);
     assert.deepEqual(config.app.gasPricesMin, [
       { denom: "stake", atto: 25n * 10n ** 15n },
@@ -186,6 +188,9 @@ describe("the refusals of the config", () => {
     ["[rpc]\nmax_body_bytes = 1.5", "rpc.max_body_bytes"],
     ['[rpc]\ncors_allowed_origins = "*"', "rpc.cors_allowed_origins"],
     ["[rpc]\ncors_allowed_origins = [1]", "rpc.cors_allowed_origins"],
+    ['[rpc]\nwebsocket_allowed_origins = ["a.example"]', "rpc.websocket_allowed_origins"],
+    ['[rpc]\nwebsocket_allowed_origins = ["https://a.example/"]', "rpc.websocket_allowed_origins"],
+    ['[rpc]\nwebsocket_allowed_origins = ["*://*.example"]', "rpc.websocket_allowed_origins"],
     ["[rpc.laddr]\nx = 1", "rpc.laddr"],
     ['[rpc]\nallowed_hosts = ["https://a.example"]', "rpc.allowed_hosts"],
     ['[rpc]\nallowed_hosts = ["a.example:443"]', "rpc.allowed_hosts"],
