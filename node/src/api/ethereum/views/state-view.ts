@@ -41,5 +41,10 @@ export function questionPath(name: keyof typeof questionWires): string {
 
 /** Without the gRPC wrapping that Cosmos clients expect. */
 function reasonOf(log: string): string {
+  const gone = /^failed to load state at height (\d+);/.exec(log)?.[1];
+  if (gone !== undefined) {
+    const why = "it is older than the last state.versions blocks, or than this chain's genesis";
+    return `historical state is not available for block ${gone}: ${why}`;
+  }
   return /^rpc error: code = \w+ desc = (.*?)(?:: invalid request)?$/.exec(log)?.[1] ?? log;
 }

@@ -55,6 +55,21 @@ function withoutSignature(raw: string): string {
   return concat([prefix, encodeRlp([...fields, ...chain])]);
 }
 
+describe("a block whose state is pruned", () => {
+  it("is refused in words that Ethereum's tools know, with the setting to raise", async () => {
+    const chain = await ContractBackend.open({ versionsMax: 2 });
+    for (let block = 0; block < 3; block++) await chain.produce();
+    const port = new Port(
+      createEthereumView(chain.backend, { sent: () => [], ofSender: () => [] }),
+    );
+    const [, message] = await port.refusal("eth_call", { data: "0x00" }, "0x1");
+    assert.match(
+      String(message),
+      /^historical state is not available for block 1: .*state\.versions/,
+    );
+  });
+});
+
 describe("a call, an estimate or a fill at the Ethereum port", () => {
   let chain: ContractBackend;
   let port: Port;
