@@ -116,6 +116,7 @@ describe("pyralog gov and cluster", function () {
     chain.blocks(9);
     const shown = await show((context) => showProposal(context, "1"));
     assert.match(shown, /^passed, ended /m);
+    assert.match(shown, /^Turnout and limits are by today's stake and rules\.$/m);
     assert.match(shown, /^It asked that the chain$/m);
     const { out } = await wallet.run((context) => showProposal(context, "1"), { json: true });
     assert.match(out, /^\{"id":"1","title":"Pay alice",.*"status":"passed","failedReason":"",/);
@@ -161,6 +162,15 @@ describe("pyralog gov and cluster", function () {
     const [, id = ""] = /It is proposal (\d+)/.exec(said) ?? [];
     const shown = await show((context) => showProposal(context, id));
     assert.match(shown, /changes the parameters of the shielded pool/);
+  });
+
+  it("shows the metadata, and the deposit that a vote still needs", async () => {
+    const soon = { title: "Soon", metadata: "ipfs://CID", deposit: "10pyr", expedited: true };
+    const [, id = ""] = /It is proposal (\d+)/.exec(await sign("alice", proposing(soon))) ?? [];
+    const shown = await show((context) => showProposal(context, id));
+    assert.match(shown, /^expedited\n(?:.*\n)*metadata: ipfs:\/\/CID$/m);
+    assert.match(shown, /^deposited: 10 PYR of the 50 PYR that start the vote$/m);
+    assert.doesNotMatch(shown, /turnout/);
   });
 
   it("lets an operator tell what it runs, and shows who is there", async () => {

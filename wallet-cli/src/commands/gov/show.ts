@@ -153,6 +153,7 @@ export async function showProposal(context: Context, text: string): Promise<void
       failedReason: proposal.failedReason,
       proposer: proposal.proposer,
       expedited: isExpedited,
+      deposit: proposal.totalDeposit.map((coin) => ({ ...coin })),
       ends: endOf(proposal),
       tally: standingJson(standing),
       messages: carried,
@@ -161,11 +162,34 @@ export async function showProposal(context: Context, text: string): Promise<void
       `${text}  ${plain(proposal.title)}`,
       `${statusOf(proposal)}, ${isOpen(proposal) ? "ends" : "ended"} ${endOf(proposal)}`,
       ...(proposal.failedReason === "" ? [] : [`failed: ${plain(proposal.failedReason)}`]),
+      ...(isExpedited ? ["expedited"] : []),
       ...paragraphs(proposal.summary),
-      ...standingLines(standing, { rules, isExpedited }),
+      ...(proposal.metadata === "" ? [] : [`metadata: ${plain(proposal.metadata)}`]),
+      ...(proposal.status === govWires.proposalStatus.deposit
+        ? depositLines(proposal, { rules, chain })
+        : standingLines(standing, { rules, isExpedited })),
+      ...(isOpen(proposal) ? [] : ["Turnout and limits are by today's stake and rules."]),
       ...doingLines(proposal, chain),
     ].join("\n"),
   });
+}
+
+function coinsText(coins: govWires.Params["minDeposit"], { denominations }: Chain): string {
+  return coins
+    .map(({ denom, amount }) => displayFromAmount({ denom, amount: BigInt(amount) }, denominations))
+    .join(", ");
+}
+
+function depositLines(
+  { id, totalDeposit, expedited }: govWires.Proposal,
+  { rules, chain }: { readonly rules: govWires.Params; readonly chain: Chain },
+): readonly string[] {
+  const there = totalDeposit.length === 0 ? "nothing" : coinsText(totalDeposit, chain);
+  const needed = coinsText(expedited ? rules.expeditedMinDeposit : rules.minDeposit, chain);
+  return [
+    `deposited: ${there} of the ${needed} that start the vote`,
+    `Add to it with \`pyralog gov deposit ${id} AMOUNT\`.`,
+  ];
 }
 
 function isOpen({ status }: govWires.Proposal): boolean {
@@ -198,14 +222,9 @@ export async function showTally(context: Context, text: string): Promise<void> {
 }
 
 export async function showRules(context: Context): Promise<void> {
-  const { denominations } = await context.chain();
+  const chain = await context.chain();
   const rules = await fetchVotingRules(context.rpc);
-  const coins = (list: govWires.Params["minDeposit"]): string =>
-    list
-      .map(({ denom, amount }) =>
-        displayFromAmount({ denom, amount: BigInt(amount) }, denominations),
-      )
-      .join(", ");
+  const coins = (list: govWires.Params["minDeposit"]): string => coinsText(list, chain);
   const json = {
     minDeposit: rules.minDeposit.map((coin) => ({ ...coin })),
     expeditedMinDeposit: rules.expeditedMinDeposit.map((coin) => ({ ...coin })),
