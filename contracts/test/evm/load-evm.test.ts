@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { dirname, join } from "node:path/posix";
 import { createBlockHeader } from "@ethereumjs/block";
 import { describe, it } from "mocha";
 import { createPrng } from "@pyralog/chain/base";
@@ -12,9 +13,11 @@ import { headWire } from "../../src/wire.ts";
 function importsOf(file: string, found = new Set<string>()): ReadonlySet<string> {
   const text = readFileSync(new URL(`../../src/${file}`, import.meta.url), "utf8");
   for (const [, name = ""] of text.matchAll(/^(?:im|ex)port (?!type)[^;]*? from "(.*)";/gm)) {
-    if (found.has(name)) continue;
-    found.add(name);
-    if (name.startsWith("../")) importsOf(name, found);
+    const isOwn = name.startsWith(".");
+    const imported = isOwn ? join(dirname(file), name) : name;
+    if (found.has(imported)) continue;
+    found.add(imported);
+    if (isOwn) importsOf(imported, found);
   }
   return found;
 }
@@ -24,7 +27,7 @@ describe("the contracts module", () => {
     const isHeavy = /^@ethereumjs\/(?:evm|vm|block|statemanager)$|^@noble\/curves/;
     const heavy = (file: string) => [...importsOf(file)].filter((name) => isHeavy.test(name));
     assert.deepEqual(heavy("index.ts"), []);
-    assert.ok(heavy("machine.ts").includes("@ethereumjs/vm"));
+    assert.ok(heavy("evm/machine.ts").includes("@ethereumjs/vm"));
   });
 
   it("encodes headers as the EVM's library does", () => {

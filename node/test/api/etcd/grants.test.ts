@@ -28,7 +28,7 @@ describe("the service of grants", () => {
     [wire, request]: readonly [Message<Request>, Request],
   ): Promise<readonly string[]> {
     const door = new ClusterHandler({ backend, nowSecond: () => 1 });
-    const method = grantMethods(door)[`/pyralog.cluster.v1.CrossClusterState/${name}`];
+    const method = grantMethods(door)[`/pyralog.cluster.v1.Across/${name}`];
     assert.ok(method?.kind === "unary");
     const answer = await method.answer(wire.encode(request), aCaller);
     const { grants } = etcd.grantsResponseWire.decode(answer);
