@@ -48,6 +48,7 @@ describe("pyralog cluster in-doubt and resolve", () => {
     assert.equal((await resolve("undo 1")).exit, 2);
     assert.equal((await resolve("abort 1 x")).exit, 2);
     assert.notEqual((await resolve("abort 7")).exit, 0);
+    assert.match((await resolve("abort 1 7")).error, /not in doubt.*: 7; nothing was resolved/);
     assert.equal(backend.machine.across.inDoubt().length, 2);
   });
 
@@ -57,5 +58,14 @@ describe("pyralog cluster in-doubt and resolve", () => {
     assert.match(text, /pyralog cluster resolve/);
     assert.match((await resolve("commit 1")).out, /transaction 1: committed/);
     assert.match(await listed(), /^No cross-cluster transaction is in doubt/);
+  });
+
+  it("names the id at which it stopped, and those that it has resolved", async () => {
+    const parts = [3, 4].map((id) => aPart(id, { success: [putInside(`b=${id}`)], bound: 1 }));
+    await backend.propose(aHeight(3, { parts }));
+    await backend.propose(aHeight(4, { forgotten: [{ id: 3n }], outcomes: [anOutcome(4, true)] }));
+    // Resolving 3 applies the deferred 4.
+    const { error } = await resolve("commit 3 4");
+    assert.match(error, /at transaction 4; 3 is already committed/);
   });
 });

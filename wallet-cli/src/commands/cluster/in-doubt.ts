@@ -2,6 +2,7 @@
  * `pyralog cluster in-doubt | resolve`: cross-cluster transactions that your cluster voted for and
  * can neither apply nor drop by itself.
  */
+import { ChainError } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { inDoubtMethods, type DataNode } from "#client";
 import { tableFromRows } from "#render";
@@ -89,11 +90,15 @@ export async function resolveInDoubt(
       "cluster's data will differ from that of the other clusters. Go on?",
   );
   const work = async (node: DataNode): Promise<readonly Resolved[]> => {
+    await refuseUnlisted(node, ids);
     const resolved: Resolved[] = [];
     for (const id of ids) {
-      if (ids.length > 1) context.output.say(`Resolving transaction ${id}.`);
       const request = { id, resolution: etcd.resolution[outcome] };
-      const { isDeferred } = await node.call(inDoubtMethods.resolve, request);
+      const { isDeferred } = await node
+        .call(inDoubtMethods.resolve, request)
+        .catch((cause: unknown) => {
+          throw interrupted(cause, { id, resolved });
+        });
       const applied = outcome === "commit" ? "committed" : "aborted";
       resolved.push({ id: id.toString(), state: isDeferred ? "deferred" : applied });
     }
@@ -109,6 +114,27 @@ export async function resolveInDoubt(
 interface Resolved {
   readonly id: string;
   readonly state: string;
+}
+
+/** A resolution cannot be undone, so one mistyped id must not let the others through. */
+async function refuseUnlisted(node: DataNode, ids: readonly bigint[]): Promise<void> {
+  const { transactions, count } = await node.call(inDoubtMethods.list, {});
+  if (count > transactions.length) return;
+  const unlisted = ids.filter((id) => !transactions.some((listed) => listed.id === id));
+  if (unlisted.length === 0) return;
+  throw usage(
+    `transaction is not in doubt in this cluster: ${unlisted.join(", ")}; nothing was resolved`,
+  );
+}
+
+function interrupted(
+  cause: unknown,
+  { id, resolved }: { readonly id: bigint; readonly resolved: readonly Resolved[] },
+): unknown {
+  if (!(cause instanceof ChainError)) return cause;
+  const earlier = resolved.map((one) => `; ${one.id} is already ${one.state}`).join("");
+  const message = `${cause.message} (at transaction ${id}${earlier})`;
+  return new ChainError({ code: cause.code, message, facts: cause.facts, cause });
 }
 
 function idFromText(text: string): bigint {
