@@ -171,10 +171,18 @@ class Run {
     const tookMs = await this.#timeOf(input);
     if (tookMs <= inputMsMax) return;
     // A pause of the collector, or of the machine, is not the input's fault.
-    const again = [await this.#timeOf(input), await this.#timeOf(input), await this.#timeOf(input)];
+    const again = [await this.#cpuOf(input), await this.#cpuOf(input), await this.#cpuOf(input)];
     const leastMs = Math.min(tookMs, ...again);
     if (leastMs <= inputMsMax) return;
     throw new Found({ kind: "slow", message: `it took ${Math.round(leastMs)} ms`, input });
+  }
+
+  /** Other processes do not lengthen CPU time. An input that only waits is found as a hang. */
+  async #cpuOf(input: Uint8Array): Promise<number> {
+    const begun = process.threadCpuUsage();
+    await this.#timeOf(input);
+    const { user, system } = process.threadCpuUsage(begun);
+    return (user + system) / 1000;
   }
 
   async #timeOf(input: Uint8Array): Promise<number> {

@@ -3,7 +3,7 @@ import { guarded } from "./planted.ts";
 
 export function createTarget(): Target {
   return guarded(() => {
-    const end = performance.now() + 150;
-    while (performance.now() < end);
+    const begun = process.threadCpuUsage();
+    while (process.threadCpuUsage(begun).user < 150_000);
   });
 }
