@@ -98,8 +98,11 @@ function layersOf(sources: ConfigSources, mistakes: Mistake[]): readonly Layer[]
   ];
 }
 
-/** What is no setting, and yet ours. */
-const otherVariables: ReadonlySet<string> = new Set(["PYRALOG_HOME", etcdPasswordVariable]);
+/** Ours, but not settings: the Hardhat project reads `KEY` and `URL`, the tests the last three. */
+const otherVariables: ReadonlySet<string> = new Set([
+  etcdPasswordVariable,
+  ...["HOME", "KEY", "URL", "LONG", "SEED", "VECTORS"].map((name) => `PYRALOG_${name}`),
+]);
 
 function isOurs([name, value]: readonly [string, string | undefined]): boolean {
   return name.startsWith("PYRALOG_") && !otherVariables.has(name) && value !== undefined;

@@ -168,6 +168,12 @@ describe("the refusals of the config", () => {
     assert.match(mistake.remedy, /rpc\.laddr/);
   });
 
+  it("accepts the variables of the project's other programs", () => {
+    const names = ["HOME", "KEY", "URL", "LONG", "SEED", "VECTORS"];
+    const environment = Object.fromEntries(names.map((name) => [`PYRALOG_${name}`, "1"]));
+    assert.deepEqual(checkConfig({ home: home(), environment }).mistakes, []);
+  });
+
   it("KEY_UNKNOWN: in the environment and among the flags", () => {
     const at = home();
     const variable = onlyMistake({ home: at, environment: { PYRALOG_RPC_LADR: "x", PATH: "/" } });
