@@ -54,7 +54,7 @@ export const suites = {
     [mocha(testsIn("network"))],
   ],
   judge: () => [
-    [mocha(testsIn("judge"))],
+    [mocha(testsIn("judge"), ...sideBySide(2))],
     [
       mocha(...testsWithVectors(), `--fgrep=${vectorsTag}`),
       // With the vectors, each answer in these tests is checked against its published schema.

@@ -14,12 +14,17 @@ import { transcriptOf, type Case, type Step } from "./etcd/case.ts";
 import { anyMemberCases, authCases, clusterCases } from "./etcd/cluster-cases.ts";
 import { compactionCases, keyCases, quickKeyCases } from "./etcd/key-cases.ts";
 import { startOriginal, startOurs, type OurSide, type Side } from "./etcd/side.ts";
+import { isLong } from "../../../chain/test/sized.ts";
 
 const programs = findEtcd();
 const missing =
   programs === undefined ? " (skipped: no etcd 3.6; run testnet/tools/install-programs.sh)" : "";
 
-const dataCases = [...keyCases, ...clusterCases, ...compactionCases];
+const perfCase = {
+  claim: "check perf, of a small load for a minute",
+  steps: ["check perf --load=s"],
+};
+const dataCases = [...keyCases, ...clusterCases, ...(isLong ? [perfCase] : []), ...compactionCases];
 const threeNodeCases = [...quickKeyCases, ...anyMemberCases, ...compactionCases];
 
 /** Gives both sides, once they run. */

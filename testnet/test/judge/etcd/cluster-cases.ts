@@ -150,7 +150,6 @@ const operations: readonly Case[] = [
       },
     ],
   },
-  { claim: "check perf, of a small load for a minute", steps: ["check perf --load=s"] },
   { claim: "version", steps: ["version"] },
 ];
 
