@@ -36,6 +36,11 @@ export const checks = [
 /** Folders of `testnet/test` whose tests open sockets or start processes. */
 const real = ["network", "e2e", "processes", "faults", "judge"];
 
+/** They start first, so that none of them runs alone at the end. */
+const longFaults = ["governance", "old-home", "install"].map(
+  (name) => `testnet/test/faults/${name}.test.ts`,
+);
+
 /** @type {Readonly<Record<string, () => Lanes>>} */
 export const suites = {
   test: () => [
@@ -63,7 +68,7 @@ export const suites = {
         : [mocha("node/test/api/ethereum/*.test.ts", `--fgrep=${vectorsTag}`, "--invert")]),
     ],
   ],
-  faults: () => [[mocha(testsIn("faults"), ...sideBySide(2))]],
+  faults: () => [[mocha(...longFaults, testsIn("faults"), ...sideBySide(3))]],
 };
 
 /**

@@ -1,8 +1,8 @@
 /**
- * Two files of tests run at the same time, each in a process of its own, and their networks cannot
+ * Up to three test files run at the same time, each in a process of its own, and their networks cannot
  * share a port. What a file listens on moves with its process.
  */
-const processes = 2;
+const processes = 3;
 const distance = 6_000;
 
 export function portOf(base: number): number {

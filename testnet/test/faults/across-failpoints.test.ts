@@ -16,13 +16,16 @@ import { dieAt, Fleet } from "@pyralog/testnet/scenarios";
 import { Buyer } from "../../bench/across/buyer.ts";
 import { aHome, removeHome } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
+import { sized } from "../../../chain/test/sized.ts";
 
 const basePort = portOf(23_456);
 const settings = { "consensus.timeout_commit": "100ms", "consensus.timeout_propose": "1s" };
 const price = 5n;
 const committed = 1;
 /** Between a write and its sync nothing happens: that moment is named once. */
-const moments = acrossFailpoints.filter((name) => !name.endsWith("-write/after"));
+const moments = acrossFailpoints
+  .filter((name) => !name.endsWith("-write/after"))
+  .filter((_, index) => index % sized({ short: 3, long: 1 }) === 0);
 
 /** Its value, and how often it was written. */
 async function shown(node: DataNode, key: string): Promise<string> {

@@ -58,7 +58,7 @@ describe("four validators", function () {
 
   it("outlive the death of one at the moments of saying what it signed", async () => {
     const signatures = await Signatures.create(fleet.genesis);
-    const failpoints = failpointsOfSending();
+    const failpoints = failpointsOfSending().slice(0, sized({ short: 2, long: Infinity }));
     await fleet.kill([1]);
     await crashAtEach(fleet, { victim: 1, failpoints, signatures, prng: createPrng(seed), say });
     const history = new History(signatures);
