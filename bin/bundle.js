@@ -37,7 +37,10 @@ await build({
   platform: "node",
   external,
   logLevel: "silent",
-  plugins: [{ name: "addresses", transform: { filter: { code: "import.meta.url" }, handler } }],
+  plugins: [
+    { name: "addresses", transform: { filter: { code: "import.meta.url" }, handler } },
+    lazyBuiltins(),
+  ],
   output: {
     dir: unfinished,
     entryFileNames: "[name]",
@@ -70,6 +73,24 @@ function handler(code, path) {
       : found.replace("import.meta.url", () => own);
   });
   return { code: changed, map: null };
+}
+
+/**
+ * Importing a built-in module evaluates all its lazy exports: `node:http` loads all of `fetch`.
+ * @returns {import("rolldown").Plugin}
+ */
+function lazyBuiltins() {
+  return {
+    name: "lazy-builtins",
+    resolveId: {
+      filter: { id: /^(?:node:)?(?:buffer|crypto|fs|http|net|process|util|worker_threads)$/ },
+      handler: (name) => `\0builtin/${name.replace("node:", "")}.cjs`,
+    },
+    load: {
+      filter: { id: /builtin\/\w+\.cjs$/ },
+      handler: (id) => `module.exports = process.getBuiltinModule("${basename(id, ".cjs")}");`,
+    },
+  };
 }
 
 /** @param {string} path */

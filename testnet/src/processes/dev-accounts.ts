@@ -24,6 +24,8 @@ export interface DevAccount {
 }
 
 const personNames = ["alice", "bob", "carol"] as const;
+/** By mnemonic. */
+const derived = new Map<string, ReturnType<typeof accountFromPhrase>>();
 
 export async function createDevAccounts(options: {
   readonly clusters: number;
@@ -47,14 +49,22 @@ export async function createDevAccount(options: {
 }): Promise<DevAccount> {
   const { name, prefix } = options;
   const mnemonic = createPhrase(12);
-  const phrase = { words: mnemonic, index: 0 };
-  const { address } = await accountFromPhrase(phrase, await loadCrypto());
+  const { address } = await keysOf(mnemonic);
   return {
     name,
     address: bech32FromBytes({ prefix, bytes: address }),
     hex: `0x${hexFromBytes(address)}`,
     mnemonic,
   };
+}
+
+/** Genesis and keystore both need them, and deriving them is a large part of a first start. */
+function keysOf(words: string): ReturnType<typeof accountFromPhrase> {
+  const keys =
+    derived.get(words) ??
+    loadCrypto().then((crypto) => accountFromPhrase({ words, index: 0 }, crypto));
+  derived.set(words, keys);
+  return keys;
 }
 
 function accountsPath(home: string): string {
@@ -87,11 +97,10 @@ export async function fillKeystore(home: string, accounts: readonly DevAccount[]
   const store = new Keystore(home);
   const missing = accounts.filter(({ name }) => !store.has(name));
   if (missing.length === 0) return;
-  const crypto = await loadCrypto();
   const keys = await Promise.all(
     missing.map(async ({ name, mnemonic }) => {
       const phrase = { words: mnemonic, index: 0 };
-      const { secretKey, publicKey, address } = await accountFromPhrase(phrase, crypto);
+      const { secretKey, publicKey, address } = await keysOf(mnemonic);
       return { name, address, publicKey, dev: true, secret: { secretKey, phrase } };
     }),
   );

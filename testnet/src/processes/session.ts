@@ -117,8 +117,10 @@ export class Session {
 
   /** Resolves when every node answers, each has seen a new block, and the keys can be used. */
   async ready(): Promise<void> {
-    const first = await this.#heights(() => true);
-    await fillKeystore(this.#home, this.accounts);
+    const [first] = await Promise.all([
+      this.#heights(() => true),
+      fillKeystore(this.#home, this.accounts),
+    ]);
     const begun = this.#network.fresh ? 0n : first.reduce((a, b) => (a > b ? a : b), 0n);
     await this.#heights((height) => height > begun);
   }
