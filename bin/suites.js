@@ -15,6 +15,7 @@ import { workspaces } from "./bundled.js";
 const root = new URL("../", import.meta.url);
 /** Marks a test that reads other projects' vectors (`chain/test/vectors.ts`). */
 const vectorsTag = "[vectors]";
+const withoutVectors = [`--fgrep=${vectorsTag}`, "--invert"];
 
 /** @type {readonly Job[]} */
 export const checks = [
@@ -35,40 +36,30 @@ export const checks = [
 
 /** Folders of `testnet/test` whose tests open sockets or start processes. */
 const real = ["network", "e2e", "processes", "faults", "judge"];
-
-/** They start first, so that none of them runs alone at the end. */
-const longFaults = ["governance", "old-home", "install"].map(
-  (name) => `testnet/test/faults/${name}.test.ts`,
-);
+/** These start first: one makes the proving key for the shared network, the others take long. */
+const early = /\/(?:prover\/prover|faults\/(?:governance|install|old-home))\.test\.ts$/;
 
 /** @type {Readonly<Record<string, () => Lanes>>} */
 export const suites = {
-  test: () => [
-    [
-      mocha(
-        // The proving key is made first: the shared network needs it at its end.
-        "circuits/test/prover/prover.test.ts",
-        "{*/test,.ci}/**/*.test.ts",
-        `--ignore=${testsIn(...real)}`,
-        `--fgrep=${vectorsTag}`,
-        "--invert",
-        ...sideBySide(availableParallelism()),
-      ),
-    ],
-    [...checks, mocha(testsIn("e2e", "processes"))],
-    [mocha(testsIn("network"))],
-  ],
-  judge: () => [
-    [mocha(testsIn("judge"), ...sideBySide(2))],
-    [
-      mocha(...testsWithVectors(), `--fgrep=${vectorsTag}`),
-      // With the vectors, each answer in these tests is checked against its published schema.
-      ...(process.env["PYRALOG_VECTORS"] === undefined
-        ? []
-        : [mocha("node/test/api/ethereum/*.test.ts", `--fgrep=${vectorsTag}`, "--invert")]),
-    ],
-  ],
-  faults: () => [[mocha(...longFaults, testsIn("faults"), ...sideBySide(3))]],
+  test() {
+    const others = new Set(testsIn(...real));
+    const pure = allTests().filter((path) => !others.has(path));
+    return [
+      [mocha(...pure, ...withoutVectors, ...sideBySide(availableParallelism()))],
+      [...checks, mocha(...testsIn("e2e", "processes"))],
+      [mocha(...testsIn("network"))],
+    ];
+  },
+  judge() {
+    // With the vectors, each answer in these tests is checked against its published schema.
+    const answers = mocha("node/test/api/ethereum/*.test.ts", ...withoutVectors);
+    const hasVectors = process.env["PYRALOG_VECTORS"] !== undefined;
+    return [
+      [mocha(...testsIn("judge"), ...sideBySide(2))],
+      [mocha(...testsWithVectors(), `--fgrep=${vectorsTag}`), ...(hasVectors ? [answers] : [])],
+    ];
+  },
+  faults: () => [[mocha(...testsIn("faults"), ...sideBySide(3))]],
 };
 
 /**
@@ -84,21 +75,27 @@ function sideBySide(jobs) {
   return ["--parallel", `--jobs=${jobs}`];
 }
 
+function allTests() {
+  return [...workspaces.map((name) => `${name}/test`), ".ci"]
+    .flatMap((folder) =>
+      readdirSync(new URL(folder, root), { encoding: "utf8", recursive: true })
+        .map((path) => `${folder}/${path.replaceAll("\\", "/")}`)
+        .toSorted(),
+    )
+    .filter((path) => path.endsWith(".test.ts"))
+    .toSorted((one, other) => Number(early.test(other)) - Number(early.test(one)));
+}
+
 /** @param {readonly string[]} folders */
 function testsIn(...folders) {
-  return `testnet/test/@(${folders.join("|")})/**/*.test.ts`;
+  return allTests().filter((path) =>
+    folders.some((name) => path.startsWith(`testnet/test/${name}/`)),
+  );
 }
 
 /** Loading all test files to look for the tag would take longer than these tests do. */
 function testsWithVectors() {
-  return workspaces
-    .flatMap((name) =>
-      readdirSync(new URL(`${name}/test`, root), { encoding: "utf8", recursive: true }).map(
-        (path) => `${name}/test/${path.replaceAll("\\", "/")}`,
-      ),
-    )
-    .filter((path) => path.endsWith(".test.ts"))
-    .filter((path) =>
-      /WithVectors\(|describeCrypto\(/.test(readFileSync(new URL(path, root), "utf8")),
-    );
+  return allTests().filter((path) =>
+    /WithVectors\(|describeCrypto\(/.test(readFileSync(new URL(path, root), "utf8")),
+  );
 }

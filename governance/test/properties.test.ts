@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { describe, it } from "mocha";
 import { liveThrough } from "./random-life.ts";
 import { aStory } from "./random-story.ts";
+import { sized } from "../../chain/test/sized.ts";
 
 describe("a chain that governs itself", function () {
   this.timeout(600_000);
@@ -16,7 +17,7 @@ describe("a chain that governs itself", function () {
       }
     });
     // Shrinking lives of a hundred steps would take longer than reading one.
-    fc.assert(holds, { numRuns: 50, endOnFailure: true });
+    fc.assert(holds, { numRuns: sized({ short: 25, long: 50 }), endOnFailure: true });
     for (const name of ["double signs", "absences", "passed", "rejected", "failed"]) {
       assert.ok((counts.get(name) ?? 0) > 0, `nothing was ${name}`);
     }

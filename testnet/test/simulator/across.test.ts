@@ -7,11 +7,11 @@ import {
 } from "@pyralog/testnet/simulator";
 import { sized } from "../../../chain/test/sized.ts";
 
-const seeds = sized({ short: 20, long: 200 });
-const together = 20;
+const seeds = sized({ short: 10, long: 200 });
+const together = 10;
 
 describe("simulated clusters that a chain joins", function () {
-  // Twenty seeds take as long as the machine needs.
+  // Ten seeds take as long as the machine needs.
   this.timeout(300_000);
   for (let first = 1; first <= seeds; first += together) {
     const last = first + together - 1;

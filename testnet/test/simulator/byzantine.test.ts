@@ -3,6 +3,7 @@ import { describe, it } from "mocha";
 import { drawOptions, runCoalition, runSeed, type FaultKind, type SeedResult } from "#simulator";
 import { byzantineKinds, drawByzantine } from "../../src/simulator/byzantine/index.ts";
 import { createPrng } from "@pyralog/chain/base";
+import { isLong, sized } from "../../../chain/test/sized.ts";
 
 type Byzantine = ReturnType<typeof drawOptions>["byzantine"];
 
@@ -26,7 +27,7 @@ describe("a network with one liar among four", function () {
   this.timeout(120_000);
 
   it("goes on whatever the liar does, and the liar does it", async () => {
-    for (const kind of byzantineKinds) {
+    for (const kind of byzantineKinds.slice(0, sized({ short: 4, long: Infinity }))) {
       if (kind === "twins" || kind === "amnesia") continue;
       let told = 0;
       // Not every lie finds its moment in every run.
@@ -39,16 +40,18 @@ describe("a network with one liar among four", function () {
     }
   });
 
-  it("keeps its locks although the liar forgets its own", async () => {
-    const faults = ["N6-partition", "N6-one-way", "N6-isolate"] as const;
-    let told = 0;
-    // Few runs have a locked liar that is asked for another vote.
-    for (let seed = 11; seed <= 50 && told === 0; seed++) {
-      const { lies } = await run(liar("amnesia", "withholding"), { seed, faults });
-      told = lies.get("amnesia") ?? 0;
-    }
-    assert.ok(told > 0);
-  });
+  // Finding such a run takes long.
+  if (isLong)
+    it("keeps its locks although the liar forgets its own", async () => {
+      const faults = ["N6-partition", "N6-one-way", "N6-isolate"] as const;
+      let told = 0;
+      // Few runs have a locked liar that is asked for another vote.
+      for (let seed = 11; seed <= 50 && told === 0; seed++) {
+        const { lies } = await run(liar("amnesia", "withholding"), { seed, faults });
+        told = lies.get("amnesia") ?? 0;
+      }
+      assert.ok(told > 0);
+    });
 
   it("punishes two votes in one round, and a twin's", async () => {
     const { punished } = await run(liar("double-vote"));

@@ -15,9 +15,9 @@ import {
 import { isLong, sized } from "../../../chain/test/sized.ts";
 
 /** A slice; `npm run soak -- sim` runs hundreds of seeds for a hundred hours. */
-const seeds = sized({ short: 6, long: 52 });
+const seeds = sized({ short: 3, long: 52 });
 const cycles = 2;
-const hoursMin = sized({ short: 0.2, long: 2 });
+const hoursMin = sized({ short: 0.08, long: 2 });
 
 describe("simulated validators", function () {
   this.timeout(600_000);

@@ -2,13 +2,16 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { Lockstep } from "../network/lockstep.ts";
+import { sized } from "../../sized.ts";
 
 const { SEED } = process.env;
+const divisor = sized({ short: 4, long: 1 });
 
 describe("Tendermint: locks against a scheduler that hides decisions", () => {
   it("four agree and sign once, when one decides unseen and a liar proposes another block", function () {
     this.timeout(60_000);
-    const seeds = SEED === undefined ? Array.from({ length: 300 }, (_, seed) => seed) : [+SEED];
+    const seeds =
+      SEED === undefined ? Array.from({ length: 300 / divisor }, (_, seed) => seed) : [+SEED];
     let decisions = 0;
     let locksReplaced = 0;
     for (const seed of seeds) {
@@ -19,6 +22,9 @@ describe("Tendermint: locks against a scheduler that hides decisions", () => {
       decisions += height.decided.size;
       locksReplaced += height.locksReplaced;
     }
-    assert.ok(SEED !== undefined || (decisions > 250 && locksReplaced > 40), "locks mattered");
+    assert.ok(
+      SEED !== undefined || (decisions > 250 / divisor && locksReplaced > 40 / divisor),
+      "locks mattered",
+    );
   });
 });

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { Network, type NetworkOptions } from "../network/network.ts";
+import { sized } from "../../sized.ts";
 
 const { SEED } = process.env;
 const only = SEED === undefined ? undefined : Number(SEED);
@@ -12,6 +13,8 @@ interface Totals {
   equivocations: number;
 }
 
+const divisor = sized({ short: 5, long: 1 });
+
 interface Runs extends Omit<NetworkOptions, "seed"> {
   readonly seeds: number;
   /** Without it only what must never happen is looked at. */
@@ -20,7 +23,8 @@ interface Runs extends Omit<NetworkOptions, "seed"> {
 
 function runSeeds({ seeds, goesOn, ...options }: Runs): Totals {
   const totals: Totals = { heights: 0n, roundsAboveZero: 0, equivocations: 0 };
-  const chosen = only === undefined ? Array.from({ length: seeds }, (_, seed) => seed) : [only];
+  const chosen =
+    only === undefined ? Array.from({ length: seeds / divisor }, (_, seed) => seed) : [only];
   for (const seed of chosen) {
     const network = new Network({ seed, ...options });
     try {
@@ -39,8 +43,11 @@ function runSeeds({ seeds, goesOn, ...options }: Runs): Totals {
 /** That faults, rounds and lies did happen: idle seeds would pass for anything. */
 function assertBusy({ heights, roundsAboveZero, equivocations }: Totals, liar: boolean): void {
   if (only !== undefined) return;
-  assert.ok(heights > 200n && roundsAboveZero > 10, `${heights} heights, ${roundsAboveZero} late`);
-  assert.equal(equivocations > 50, liar);
+  assert.ok(
+    heights > 200 / divisor && roundsAboveZero > 10 / divisor,
+    `${heights} heights, ${roundsAboveZero} late`,
+  );
+  assert.equal(equivocations > 50 / divisor, liar);
 }
 
 describe("Tendermint: engines against chance", () => {

@@ -1,7 +1,8 @@
 import { describe, it } from "mocha";
 import { FaultyCluster } from "./cluster/faulty-cluster.ts";
+import { sized } from "../../../../chain/test/sized.ts";
 
-const seeds = 300;
+const seeds = sized({ short: 100, long: 300 });
 const steps = 1000;
 
 describe("a raft group under faults", () => {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { exploreTwins, schedulesCount, type TwinsOptions, type TwinsReport } from "#simulator";
+import { sized } from "../../../../chain/test/sized.ts";
 
-const validators = [0, 1, 2, 3];
+const validators = sized({ short: [0, 3], long: [0, 1, 2, 3] });
 
 /** A slice; `npm run soak -- twins` runs all. */
 function slice(
