@@ -15,7 +15,8 @@ import { workspaces } from "./bundled.js";
 const root = new URL("../", import.meta.url);
 /** Marks a test that reads other projects' vectors (`chain/test/vectors.ts`). */
 const vectorsTag = "[vectors]";
-const withoutVectors = [`--fgrep=${vectorsTag}`, "--invert"];
+/** Mocha would fail a file that has only such tests. `test.js` checks that some test ran. */
+const withoutVectors = [`--fgrep=${vectorsTag}`, "--invert", "--no-fail-zero"];
 
 /** @type {readonly Job[]} */
 export const checks = [

@@ -118,7 +118,7 @@ function run([program, ...args], say) {
   return new Promise((resolve) => {
     child.on("close", (code) => {
       children.delete(child);
-      const isCounted = counted !== undefined || program !== mocha()[0];
+      const isCounted = counted?.some((count) => count > 0) ?? program !== mocha()[0];
       resolve({ isClean: code === 0 && isCounted, counted });
     });
   });
