@@ -6,7 +6,7 @@ const watches: readonly Case[] = [
     claim: "watch shows what happens to a key",
     steps: [
       "put w/key 1",
-      { during: "watch w/key --rev=2", steps: ["put w/key 2", "del w/key"], lines: 8 },
+      { during: "watch w/key --rev=2", steps: ["put w/key 2", "del w/key"], lines: 9 },
     ],
   },
   {
@@ -60,7 +60,7 @@ const leases: readonly Case[] = [
     steps: [
       "lease grant 2",
       "put l/c 1 --lease=$LEASE",
-      { during: "watch l/c --rev=2", steps: [], lines: 5 },
+      { during: "watch l/c --rev=2", steps: [], lines: 6 },
       "get l/c",
     ],
   },
