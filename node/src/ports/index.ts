@@ -199,3 +199,12 @@ export {
   type Metrics,
   type Sample,
 } from "./metrics.ts";
+export {
+  clusterFrameBytesMax,
+  LinkError,
+  type ClusterId,
+  type ClusterName,
+  type ClusterNetwork,
+  type ClusterStream,
+  type LinkErrorCode,
+} from "./cluster-network.ts";

@@ -163,6 +163,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   changeGrant: optional(10011, changeGrantWire),
   skipBlocks: optional(10012, skipBlocksRequestWire),
   resolveInDoubt: optional(10013, resolveRequestWire),
+  setIdentity: optional(10014, message("pyralog.cluster.SetIdentity", { secretKey: bytes(1) })),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */
   decidedAt: safeUint64(10020),
 });

@@ -49,6 +49,7 @@ import {
 } from "#cluster/mvcc";
 import { Auth } from "#cluster/auth";
 import { BulkWrites } from "./bulk-writes.ts";
+import { ClusterIdentity } from "./cluster-identity.ts";
 import { ReservedIds } from "./reserved-ids.ts";
 import { ExternalWrites } from "./external-writes.ts";
 
@@ -78,6 +79,7 @@ export class KeyValueMachine {
   readonly alarms: Alarms;
   readonly outside: ExternalWrites;
   readonly ids: ReservedIds;
+  readonly identity: ClusterIdentity;
   readonly auth: Auth;
   readonly across: CrossClusterState;
   readonly reads: SnapshotReads;
@@ -97,6 +99,7 @@ export class KeyValueMachine {
     this.alarms = new Alarms(this.#notes);
     this.outside = new ExternalWrites({ committed, store: this.#notes });
     this.ids = new ReservedIds(this.#notes);
+    this.identity = new ClusterIdentity(this.#notes);
     this.#keyspace = { versions: this.#versions, leases: this.leases };
     this.reads = new SnapshotReads(this.#keyspace);
     this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
@@ -326,7 +329,8 @@ export class KeyValueMachine {
 
   #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
     const { alarm, outsideWrites, reserveIds, chainHeight, changeGrant, skipBlocks } = request;
-    const { resolveInDoubt } = request;
+    const { resolveInDoubt, setIdentity } = request;
+    if (setIdentity !== undefined) return this.identity.apply(setIdentity);
     if (alarm !== undefined) return ok({ kind: "alarm", response: this.alarms.apply(alarm) });
     if (reserveIds !== undefined) return this.ids.apply(reserveIds);
     if (chainHeight !== undefined) {

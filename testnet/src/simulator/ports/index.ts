@@ -4,6 +4,7 @@
  * production runs.
  */
 export { EventQueue } from "./event-queue.ts";
+export { MemoryClusterNetwork } from "./memory-cluster-network.ts";
 export { SimDisk, type DiskFaults } from "./sim-disk.ts";
 export { SimNetwork } from "./sim-network.ts";
 export type { NetworkRules } from "./network-rules.ts";
