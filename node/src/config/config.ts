@@ -5,6 +5,7 @@
 import type { GasPrices } from "@pyralog/chain/execution";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { HomePaths } from "./home.ts";
+import type { RollupConfig } from "./rollup-settings.ts";
 
 export interface Config {
   readonly paths: HomePaths;
@@ -15,6 +16,7 @@ export interface Config {
   readonly mempool: MempoolConfig;
   readonly consensus: ConsensusConfig;
   readonly cluster: ClusterConfig;
+  readonly rollup: RollupConfig;
   readonly instrumentation: InstrumentationConfig;
   readonly app: AppConfig;
   readonly state: StateConfig;

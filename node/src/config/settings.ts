@@ -4,6 +4,7 @@ import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { ethereum } from "./ethereum-settings.ts";
 import { originSettings } from "./origin-settings.ts";
+import { rollup } from "./rollup-settings.ts";
 import {
   count,
   duration,
@@ -38,6 +39,7 @@ export function readSettings(read: ReadSetting): Values {
     mempool: mempool(read),
     consensus: consensus(read),
     cluster: cluster(read),
+    rollup: rollup(read),
     instrumentation: instrumentation(read),
     app: app(read),
     state: state(read),
@@ -66,6 +68,7 @@ export const sectionAbout: Readonly<Record<string, string>> = {
   mempool: "Pending transactions. These limits apply to this node only.",
   consensus: "Consensus timeouts. All validators should use the same values.",
   cluster: "The cluster's key-value store and its etcd API.",
+  rollup: "The rollup's sequencer.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",
   state: "Retention of historical state.",
 };

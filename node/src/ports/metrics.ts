@@ -17,6 +17,8 @@ export type CounterName =
   | "mempool_recheck_times"
   | "p2p_message_receive_bytes_total"
   | "p2p_message_send_bytes_total"
+  | "rollup_operations_total"
+  | "rollup_proofs_total"
   | "state_consensus_param_updates"
   | "state_validator_set_updates";
 
@@ -43,6 +45,8 @@ export type GaugeName =
   | "blocksync_latest_block_height"
   | "mempool_size"
   | "mempool_size_bytes"
+  | "rollup_pool_size"
+  | "rollup_sequencer_blocked"
   | "p2p_peers";
 
 /** Distributions. */
@@ -51,6 +55,7 @@ export type HistogramName =
   | "consensus_round_duration_seconds"
   | "consensus_step_duration_seconds"
   | "mempool_tx_size_bytes"
+  | "rollup_proof_seconds"
   | "state_block_processing_time"
   | "rpc_request_duration_seconds";
 

@@ -1,5 +1,5 @@
 /** Makes the homes of a local network, or opens those that are there. */
-import { mkdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { ChainError, defined, textFromFile } from "@pyralog/chain/base";
 import {
@@ -63,6 +63,8 @@ export interface NetworkOptions {
 }
 
 const clustersDefault = 4;
+/** The wallet asks this node by default. */
+const sequencerName = "c0n0";
 
 /** @throws NetworkError `NETWORK_DIFFERS`, `GENESIS_PATCH_INVALID` */
 export async function openLocalNetwork(options: NetworkOptions): Promise<LocalNetwork> {
@@ -77,6 +79,7 @@ export async function openLocalNetwork(options: NetworkOptions): Promise<LocalNe
   const shape = { clusters, first: validatorsIn(genesis), nodes: made.nodesPerCluster ?? 1 };
   refuseOtherShape(options, shape);
   addAgentKeys(home);
+  addSequencer(home);
   return {
     ...chain,
     upgrades: planUpgrades(home),
@@ -126,7 +129,11 @@ async function createLocalNetwork(options: NetworkOptions, number: number): Prom
       validatorKey: node.validatorKey,
       agentKey: node.agentKey,
       genesis,
-      settings: { moniker: node.name, ...settingsOf(node, nodes) },
+      settings: {
+        moniker: node.name,
+        "rollup.sequencer": node.name === sequencerName,
+        ...settingsOf(node, nodes),
+      },
     });
   }
   return {
@@ -138,6 +145,13 @@ async function createLocalNetwork(options: NetworkOptions, number: number): Prom
     upgrades: [],
     fresh: true,
   };
+}
+
+/** A network that an earlier version made has no such section yet. */
+function addSequencer(home: string): void {
+  const path = homePaths(join(home, sequencerName)).configToml;
+  if (/^\s*(?:\[\s*rollup\s*\]|rollup\s*[.=])/m.test(readFileSync(path, "utf8"))) return;
+  appendFileSync(path, "\n[rollup]\nsequencer = true\n");
 }
 
 /** Removes the nodes and the development keys; a person's own keys stay. */

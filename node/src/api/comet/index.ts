@@ -15,4 +15,5 @@ export type {
   RpcBackend,
   Search,
 } from "./backend.ts";
+export type { AskSequencer } from "./rollup-methods.ts";
 export { createRpcServer } from "./rpc-server.ts";

@@ -15,6 +15,7 @@ import {
   type RpcSettings,
 } from "#api/http";
 import { HttpHandler } from "./http-handler.ts";
+import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
 import { createRoutes } from "./routes.ts";
 import { Subscriptions } from "./subscriptions.ts";
 
@@ -27,6 +28,8 @@ export interface RpcServerOptions {
   readonly metrics?: Metrics;
   /** Where several listeners of one node share their limits. */
   readonly held?: ClientMemory;
+  /** Without it, only CometBFT's methods are served. */
+  readonly sequencer?: AskSequencer | undefined;
 }
 
 export function createRpcServer(options: RpcServerOptions): RpcServer {
@@ -37,13 +40,15 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     timers,
     limits: { ...settings, queryBytesMax: limits.queryBytesMax },
   });
-  const routes = createRoutes({
+  const comet = createRoutes({
     backend,
     subscriptions,
     timers,
     queryBytesMax: limits.queryBytesMax,
     broadcastCommitTimeoutMs: settings.broadcastCommitTimeoutMs,
   });
+  const rollup = options.sequencer === undefined ? {} : rollupMethods(options.sequencer);
+  const routes = new Map([...comet, ...Object.entries(rollup)]);
   const dispatcher = new Dispatcher({ routes, clock, log, metrics });
   const http = new HttpHandler({ backend, dispatcher, settings, held, clock, timers });
   const world = { held, clock, timers, log };

@@ -2,7 +2,9 @@
  * A cluster as participant in two-phase commits that the chain coordinates. `machine/` decides and
  * is pure; the rest follows the chain, sends votes and reports in-doubt transactions.
  */
+export { AgentAccount, type AgentParts } from "./agent-account.ts";
 export type { DueAnswer } from "./answer-batches.ts";
+export { createAsking } from "./ask-application.ts";
 export { followChain, type ChainLink } from "./chain-follower.ts";
 export { ChainGateway, type ChainGatewayParts } from "./chain-gateway.ts";
 export type { ChainCall, ChainRequest } from "./chain-messages.ts";

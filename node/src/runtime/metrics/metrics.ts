@@ -40,6 +40,11 @@ const counters: Readonly<Record<CounterName, Definition>> = {
     labels: ["message_type"],
   },
   p2p_message_send_bytes_total: { help: "Bytes sent, by message.", labels: ["message_type"] },
+  rollup_operations_total: {
+    help: "Operations that the sequencer accepted, refused, dropped or saw final.",
+    labels: ["outcome"],
+  },
+  rollup_proofs_total: { help: "Batch proofs, by outcome.", labels: ["outcome"] },
   state_consensus_param_updates: { help: "Changes of the consensus parameters." },
   state_validator_set_updates: { help: "Changes of the validator set." },
 };
@@ -74,6 +79,8 @@ const gauges: Readonly<Record<GaugeName, Definition>> = {
   blocksync_syncing: { help: "Whether the node is behind its peers (1) or not (0)." },
   blocksync_latest_block_height: { help: "The height of the latest block fetched from peers." },
   mempool_size: { help: "Transactions that wait." },
+  rollup_pool_size: { help: "Accepted rollup operations that are not final." },
+  rollup_sequencer_blocked: { help: "Whether the sequencer cannot prove or submit (1)." },
   mempool_size_bytes: { help: "Bytes of the transactions that wait." },
   p2p_peers: { help: "Connected peers." },
 };
@@ -97,6 +104,10 @@ const histograms: Readonly<
   mempool_tx_size_bytes: {
     help: "Sizes of the transactions taken.",
     buckets: [1, 3, 9, 27, 81, 243, 729, 2187, 6561, 65_536, 1_048_576],
+  },
+  rollup_proof_seconds: {
+    help: "Time to prove one batch, key generation included.",
+    buckets: [1, 2.5, 5, 10, 20, 40, 80, 160, 320, 640],
   },
   /** Milliseconds, in spite of every other metric: CometBFT's boards expect them. */
   state_block_processing_time: {

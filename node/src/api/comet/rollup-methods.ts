@@ -1,0 +1,54 @@
+/** The sequencer's methods, beside CometBFT's. */
+import type { Result } from "@pyralog/chain/base";
+import type { JsonObject } from "@pyralog/chain/types";
+import { refusal } from "#api/http";
+import { bytes, hexBytes, invalid } from "./argument.ts";
+import type { Route } from "./route.ts";
+
+export type SequencerCall =
+  | { readonly kind: "status" }
+  | { readonly kind: "account"; readonly owner: Uint8Array }
+  | { readonly kind: "operation"; readonly hash: Uint8Array }
+  | { readonly kind: "submit"; readonly operation: Uint8Array };
+
+/** A refusal is a code in capitals, a colon and a sentence. */
+export type AskSequencer = (call: SequencerCall) => Promise<Result<JsonObject, string>>;
+
+/** Several times the size of a signed operation. */
+const operationBytesMax = 1024;
+
+export function rollupMethods(ask: AskSequencer): Readonly<Record<string, Route>> {
+  const route = (
+    names: readonly string[],
+    callOf: (take: Parameters<Route["bind"]>[0]) => SequencerCall,
+  ): Route => ({
+    names,
+    bind(take) {
+      const call = callOf(take);
+      const run = async (): Promise<JsonObject> => {
+        const answer = await ask(call);
+        if (answer.kind === "refused") throw refusal(answer.error);
+        return answer.value;
+      };
+      return { cacheable: false, run };
+    },
+  });
+  return {
+    rollup_status: route([], () => ({ kind: "status" })),
+    rollup_account: route(["owner"], (take) => {
+      const owner = take("owner", hexBytes);
+      if (owner.length === 20) return { kind: "account", owner };
+      throw invalid("owner must be an address of 20 bytes, in hexadecimal");
+    }),
+    rollup_operation: route(["hash"], (take) => {
+      const hash = take("hash", hexBytes);
+      if (hash.length === 32) return { kind: "operation", hash };
+      throw invalid("hash must be 32 bytes, in hexadecimal");
+    }),
+    rollup_submit: route(["operation"], (take) => {
+      const operation = take("operation", bytes);
+      if (operation.length <= operationBytesMax) return { kind: "submit", operation };
+      throw invalid(`an operation has at most ${operationBytesMax} bytes`);
+    }),
+  };
+}
