@@ -22,6 +22,7 @@ export const layers: readonly (readonly string[])[] = [
   ["governance/staking"],
   ["governance/slashing", "governance/distribution", "governance/mint", "governance/membership"],
   ["governance/evidence", "governance/gov", "circuits/notes", "circuits/curve"],
+  ["circuits/accounts"],
   ["circuits/verifier", "circuits/prover", "circuits/ceremony"],
   ["circuits/shielded", "contracts"],
   ["node/cluster/auth", "node/cluster/partitions", "node/cluster/stores"],
@@ -83,6 +84,7 @@ export const never: readonly (readonly [string, string])[] = [
 /** Folders whose code may not wait, nor touch the clock, chance, the disk or the wire. */
 export const pure: readonly string[] = [
   "chain/src/",
+  "circuits/src/accounts/",
   "circuits/src/notes/",
   "circuits/src/shielded/",
   "circuits/src/wires/",
