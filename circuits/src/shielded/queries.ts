@@ -36,6 +36,9 @@ export const shieldedQueries: readonly QueryMethod[] = [
         gas: readParams(store).gas,
         anchor: anchor.root,
         anchorTransfers: anchor.transfers,
+        provingKeyHash: "",
+        provingKeyUrl: "",
+        developmentKey: false,
       };
     },
   }),

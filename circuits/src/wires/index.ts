@@ -1,5 +1,6 @@
 /** The package pyralog.shielded.v1, field by field: what a wallet signs, and what it asks. */
 import {
+  bool,
   bytes,
   byteStrings,
   embedded,
@@ -81,6 +82,10 @@ export const queryWires = {
       /** The newest root that a transfer may name, and how many transfers it covers. */
       anchor: bytes(6),
       anchorTransfers: uint64(7),
+      /** From the key registry; empty on a chain that has none yet. */
+      provingKeyHash: string(8),
+      provingKeyUrl: string(9),
+      developmentKey: bool(10),
     }),
   },
 };

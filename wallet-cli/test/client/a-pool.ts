@@ -155,6 +155,9 @@ export class FakePool implements Rpc {
       gas,
       anchor: root,
       anchorTransfers: total,
+      provingKeyHash: "",
+      provingKeyUrl: "",
+      developmentKey: false,
     });
   }
 

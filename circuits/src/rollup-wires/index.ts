@@ -1,0 +1,219 @@
+/**
+ * The package pyralog.rollup.v1: what wallets and sequencers sign and query. Amounts are decimal
+ * strings in the chain's denomination; field elements are 32 bytes, big-endian.
+ */
+import {
+  bool,
+  bytes,
+  byteStrings,
+  embedded,
+  int64,
+  message,
+  optional,
+  repeated,
+  string,
+  uint32,
+  uint64,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+
+const name = (type: string): string => `pyralog.rollup.v1.${type}`;
+
+/** Queues a deposit, and opens the owner's account if there is none. */
+export const depositWire = message(name("MsgDeposit"), {
+  depositor: string(1),
+  rollupId: uint64(2),
+  /** Whose account is credited; the depositor's if empty. */
+  owner: string(3),
+  /** May be 0 if the message opens the account or sets its key. */
+  amount: string(4),
+  /** Hash of the account's signing key. Only the owner can set it, once; otherwise empty. */
+  keyHash: bytes(5),
+  /** The most that may be charged on top of the amount: queue fee plus account fee. */
+  feeMax: string(6),
+});
+
+/** Queues the withdrawal of the account's whole balance to its owner. */
+export const forceExitWire = message(name("MsgForceExit"), {
+  owner: string(1),
+  rollupId: uint64(2),
+  feeMax: string(3),
+});
+
+export const provedBatchWire = message(name("ProvedBatch"), {
+  data: bytes(1),
+  newRoot: bytes(2),
+  /** The circuit's Poseidon hash of the data. */
+  dataHash: bytes(3),
+  proof: bytes(4),
+});
+export type ProvedBatch = MessageValue<typeof provedBatchWire>;
+
+/** Consecutive batches, each starting from the root that the one before it leaves. */
+export const submitBatchesWire = message(name("MsgSubmitBatches"), {
+  submitter: string(1),
+  rollupId: uint64(2),
+  /** Receives the fees. Every proof is bound to this address. */
+  feeReceiver: string(3),
+  /** The number of the first batch, and the root that it starts from. */
+  firstBatch: uint64(4),
+  oldRoot: bytes(5),
+  batches: repeated(6, provedBatchWire),
+});
+
+/** Freezes a rollup whose queue is overdue. Anybody may send it. */
+export const freezeWire = message(name("MsgFreeze"), { sender: string(1), rollupId: uint64(2) });
+
+/** Pays an account of a frozen rollup to its owner. Anybody may send it. */
+export const exitWire = message(name("MsgExit"), {
+  sender: string(1),
+  rollupId: uint64(2),
+  account: uint32(3),
+  /** The account's leaf under the frozen root. */
+  keyHash: bytes(4),
+  balance: string(5),
+  nonce: uint64(6),
+  dataRoot: bytes(7),
+  /** The leaf's Merkle path, flattened, from the leaf's level upwards. */
+  path: byteStrings(8),
+});
+
+/** Opens a rollup with the active key of the circuit `rollup-BATCH_SIZE`. */
+export const openRollupWire = message(name("MsgOpenRollup"), {
+  authority: string(1),
+  batchSize: uint32(2),
+});
+
+export const paramsWire = message(name("Params"), {
+  /** How long the head of a queue may wait before anybody can freeze the rollup. */
+  deadlineSeconds: uint64(1),
+  /** A batch must take the queue entries older than this before any other operation. */
+  inclusionSeconds: uint64(2),
+  /** Deposits are refused while the queue has this many entries. */
+  queueMax: uint64(3),
+  /** Charged for each queue entry, and paid to whoever proves it. */
+  queueFee: string(4),
+  /** Charged for opening an account, and paid to the validators. */
+  accountFee: string(5),
+  /** Gas for each proof. */
+  proofGas: uint64(6),
+});
+export type Params = MessageValue<typeof paramsWire>;
+
+export const updateParamsWire = message(name("MsgUpdateParams"), {
+  authority: string(1),
+  params: embedded(2, paramsWire),
+});
+
+export const rollupWire = message(name("Rollup"), {
+  id: uint64(1),
+  batchSize: uint32(2),
+  /** The registry's id of the key that verifies the next batch. */
+  keyId: string(3),
+  root: bytes(4),
+  /** How many batches there are: the next one's number. */
+  batches: uint64(5),
+  /** The next account's index. */
+  accounts: uint32(6),
+  /** The queue holds the entries from `queueHead` up to, but excluding, `queueTail`. */
+  queueHead: uint64(7),
+  queueTail: uint64(8),
+  /** The sum of the balances under the root, less those that have exited. */
+  balances: string(9),
+  /** The amounts and fees of the queue's entries. */
+  queued: string(10),
+  frozen: bool(11),
+  /** Whether the queue's head has missed its deadline, so that anybody can freeze the rollup. */
+  overdue: bool(12),
+  /** Until then; 0 if the queue is empty or the rollup is frozen. */
+  secondsLeft: uint64(13),
+});
+export type Rollup = MessageValue<typeof rollupWire>;
+
+export const accountWire = message(name("Account"), {
+  index: uint32(1),
+  owner: string(2),
+  /** Including what is still queued; all zeros until the owner sets a key. */
+  keyHash: bytes(3),
+  /** Whether a forced exit of this account is in the queue. */
+  exitQueued: bool(4),
+  /** Whether it has exited from the frozen rollup. */
+  exited: bool(5),
+});
+export type Account = MessageValue<typeof accountWire>;
+
+export const queueEntryWire = message(name("QueueEntry"), {
+  index: uint64(1),
+  /** A forced exit, or else a deposit. */
+  forcedExit: bool(2),
+  account: uint32(3),
+  amount: string(4),
+  /** What a deposit writes into the leaf; empty for a forced exit. */
+  keyHash: bytes(5),
+  fee: string(6),
+  /** Who is refunded if the rollup freezes. */
+  payer: string(7),
+  /** The time of its block, in nanoseconds since 1970. */
+  time: int64(8),
+});
+export type QueueEntry = MessageValue<typeof queueEntryWire>;
+
+/** Kept in the state for ever: anybody can rebuild the tree from the batches. */
+export const batchWire = message(name("Batch"), {
+  number: uint64(1),
+  height: int64(2),
+  /** The time of its block, in nanoseconds since 1970. */
+  time: int64(3),
+  data: bytes(4),
+  /** The root after it. */
+  root: bytes(5),
+});
+export type Batch = MessageValue<typeof batchWire>;
+
+/** A page: `limit` items (100 if 0, at most 1,000) from the one numbered `from`. */
+const page = { rollupId: uint64(1), from: uint64(2), limit: uint32(3) };
+
+/**
+ * Served at `/pyralog.rollup.v1.Query/METHOD`. Ids start at 1; in a query, 0 stands for the newest
+ * rollup.
+ */
+export const queryWires = {
+  Params: {
+    request: message(name("QueryParamsRequest"), {}),
+    response: message(name("QueryParamsResponse"), { params: embedded(1, paramsWire) }),
+  },
+  /** `rollup` is absent if there is none of that id. */
+  Rollup: {
+    request: message(name("QueryRollupRequest"), { rollupId: uint64(1) }),
+    response: message(name("QueryRollupResponse"), { rollup: optional(1, rollupWire) }),
+  },
+  Rollups: {
+    request: message(name("QueryRollupsRequest"), { from: uint64(1), limit: uint32(2) }),
+    response: message(name("QueryRollupsResponse"), {
+      rollups: repeated(1, rollupWire),
+      total: uint64(2),
+    }),
+  },
+  /** `account` is absent if the owner has none. */
+  Account: {
+    request: message(name("QueryAccountRequest"), { rollupId: uint64(1), owner: string(2) }),
+    response: message(name("QueryAccountResponse"), { account: optional(1, accountWire) }),
+  },
+  Accounts: {
+    request: message(name("QueryAccountsRequest"), page),
+    response: message(name("QueryAccountsResponse"), { accounts: repeated(1, accountWire) }),
+  },
+  /** Starts at the queue's head if `from` is below it. */
+  Queue: {
+    request: message(name("QueryQueueRequest"), page),
+    response: message(name("QueryQueueResponse"), { entries: repeated(1, queueEntryWire) }),
+  },
+  /** A page ends early once it holds about a megabyte. */
+  Batches: {
+    request: message(name("QueryBatchesRequest"), page),
+    response: message(name("QueryBatchesResponse"), {
+      batches: repeated(1, batchWire),
+      total: uint64(2),
+    }),
+  },
+};
