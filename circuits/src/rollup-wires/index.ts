@@ -19,18 +19,16 @@ import {
 
 const name = (type: string): string => `pyralog.rollup.v1.${type}`;
 
-/** Queues a deposit, and opens the owner's account if there is none. */
+/** Queues a deposit into the owner's own account, which its batch opens if there is none. */
 export const depositWire = message(name("MsgDeposit"), {
-  depositor: string(1),
+  owner: string(1),
   rollupId: uint64(2),
-  /** Whose account is credited; the depositor's if empty. */
-  owner: string(3),
-  /** May be 0 if the message opens the account or sets its key. */
-  amount: string(4),
-  /** Hash of the account's signing key. Only the owner can set it, once; otherwise empty. */
-  keyHash: bytes(5),
-  /** The most that may be charged on top of the amount: queue fee plus account fee. */
-  feeMax: string(6),
+  /** May be 0, to register a key. */
+  amount: string(3),
+  /** Hash of the key that signs for the account from then on. */
+  keyHash: bytes(4),
+  /** The highest queue fee that the owner accepts, on top of the amount. */
+  feeMax: string(5),
 });
 
 /** Queues the withdrawal of the account's whole balance to its owner. */
@@ -68,13 +66,13 @@ export const freezeWire = message(name("MsgFreeze"), { sender: string(1), rollup
 export const exitWire = message(name("MsgExit"), {
   sender: string(1),
   rollupId: uint64(2),
-  account: uint32(3),
+  owner: string(3),
   /** The account's leaf under the frozen root. */
   keyHash: bytes(4),
   balance: string(5),
   nonce: uint64(6),
   dataRoot: bytes(7),
-  /** The leaf's Merkle path, flattened, from the leaf's level upwards. */
+  /** Seven siblings for each level, from the leaf upwards. */
   path: byteStrings(8),
 });
 
@@ -93,10 +91,8 @@ export const paramsWire = message(name("Params"), {
   queueMax: uint64(3),
   /** Charged for each queue entry, and paid to whoever proves it. */
   queueFee: string(4),
-  /** Charged for opening an account, and paid to the validators. */
-  accountFee: string(5),
   /** Gas for each proof. */
-  proofGas: uint64(6),
+  proofGas: uint64(5),
 });
 export type Params = MessageValue<typeof paramsWire>;
 
@@ -133,12 +129,10 @@ export type Rollup = MessageValue<typeof rollupWire>;
 export const accountWire = message(name("Account"), {
   index: uint32(1),
   owner: string(2),
-  /** Including what is still queued; all zeros until the owner sets a key. */
-  keyHash: bytes(3),
   /** Whether a forced exit of this account is in the queue. */
-  exitQueued: bool(4),
+  exitQueued: bool(3),
   /** Whether it has exited from the frozen rollup. */
-  exited: bool(5),
+  exited: bool(4),
 });
 export type Account = MessageValue<typeof accountWire>;
 
@@ -146,15 +140,14 @@ export const queueEntryWire = message(name("QueueEntry"), {
   index: uint64(1),
   /** A forced exit, or else a deposit. */
   forcedExit: bool(2),
-  account: uint32(3),
+  owner: string(3),
+  /** 0 for a forced exit. */
   amount: string(4),
-  /** What a deposit writes into the leaf; empty for a forced exit. */
+  /** Empty for a forced exit. */
   keyHash: bytes(5),
   fee: string(6),
-  /** Who is refunded if the rollup freezes. */
-  payer: string(7),
   /** The time of its block, in nanoseconds since 1970. */
-  time: int64(8),
+  time: int64(7),
 });
 export type QueueEntry = MessageValue<typeof queueEntryWire>;
 
@@ -169,6 +162,14 @@ export const batchWire = message(name("Batch"), {
   root: bytes(5),
 });
 export type Batch = MessageValue<typeof batchWire>;
+
+/** The first batch in which an account committed to a data root. */
+export const commitmentWire = message(name("Commitment"), {
+  batch: uint64(1),
+  height: int64(2),
+  /** The time of its block, in nanoseconds since 1970. */
+  time: int64(3),
+});
 
 /** A page: `limit` items (100 if 0, at most 1,000) from the one numbered `from`. */
 const page = { rollupId: uint64(1), from: uint64(2), limit: uint32(3) };
@@ -194,7 +195,7 @@ export const queryWires = {
       total: uint64(2),
     }),
   },
-  /** `account` is absent if the owner has none. */
+  /** `account` is absent until a batch has opened it. */
   Account: {
     request: message(name("QueryAccountRequest"), { rollupId: uint64(1), owner: string(2) }),
     response: message(name("QueryAccountResponse"), { account: optional(1, accountWire) }),
@@ -215,5 +216,14 @@ export const queryWires = {
       batches: repeated(1, batchWire),
       total: uint64(2),
     }),
+  },
+  /** `commitment` is absent if the owner never committed to that root. */
+  Commitment: {
+    request: message(name("QueryCommitmentRequest"), {
+      rollupId: uint64(1),
+      owner: string(2),
+      dataRoot: bytes(3),
+    }),
+    response: message(name("QueryCommitmentResponse"), { commitment: optional(1, commitmentWire) }),
   },
 };
