@@ -25,6 +25,7 @@ const mark = "used-by-";
 /** The files that a process or a thread starts with. */
 export const programs = [
   "circuits/src/prover/child.ts",
+  "circuits/src/prover/thread.ts",
   "node/src/runtime/cluster/external-etcd-thread.ts",
   "node/src/runtime/cluster/thread.ts",
   "node/src/io/check-proofs.ts",

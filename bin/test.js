@@ -134,7 +134,8 @@ function environment(node) {
   const bins = fileURLToPath(new URL("node_modules/.bin", root));
   const path = [dirname(node), bins, process.env["PATH"] ?? ""].join(delimiter);
   const colour = process.stdout.isTTY ? { FORCE_COLOR: "1" } : {};
-  return { ...process.env, ...colour, PATH: path };
+  // A native prover that this user has built would leave the default one untested.
+  return { PYRALOG_PROVER: "wasm", ...process.env, ...colour, PATH: path };
 }
 
 /** @param {string} name package and program, as `typescript/tsc` */

@@ -16,7 +16,7 @@ import {
   keysFromSecret,
   sealOutput,
 } from "@pyralog/circuits/notes";
-import { prepareProvingKey } from "@pyralog/circuits/prover";
+import { prepareKey } from "@pyralog/circuits/prover";
 import { createVerifier, type ProofToCheck } from "@pyralog/circuits/verifier";
 import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
 import { nodeArguments, nodeEnvironment } from "../../bin/launch.js";
@@ -36,7 +36,7 @@ const batchLength = 64;
 const rounds = 5;
 
 export async function run(report: Report): Promise<void> {
-  const { verificationKey } = await prepareProvingKey({ folder: keysFolder });
+  const { verificationKey } = await prepareKey({ name: "joinsplit" }, { folder: keysFolder });
   await reportProof(report);
   await reportChecks(report, verificationKey);
   await reportCheckMemory(report, verificationKey);

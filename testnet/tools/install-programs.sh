@@ -1,9 +1,9 @@
 #!/usr/bin/env bash
 # Builds the outside programs that tests are held against into testnet/tools/.bin: the originals
-# CometBFT v0.38.25 and etcd 3.6.16, and the referee of state proofs. Needs Go, and gcc for the
-# library that makes disks fail (faultfs.c), which its test builds; without them, it says so and
-# fails under CI=true alone, where a missing program is a failure. Anvil, Forge and Buf come from
-# npm, etcd3gw from PyPI.
+# CometBFT v0.38.25 and etcd 3.6.16, the referee of state proofs and the native prover.
+# Needs Go, and gcc for the library that makes disks fail (faultfs.c), which its test builds;
+# without them, it says so and fails under CI=true alone, where a missing program is a failure.
+# Anvil, Forge and Buf come from npm, etcd3gw from PyPI.
 set -euo pipefail
 cd "$(dirname "$0")"
 ./install-foundry.sh
@@ -24,4 +24,5 @@ bin=$PWD/.bin
   GOBIN=$bin go install github.com/cometbft/cometbft/cmd/cometbft@v0.38.25
 [ -x "$bin/etcdctl" ] || (cd etcd-programs && go build -o "$bin/" ./etcd ./etcdctl)
 [ -x "$bin/ics23-referee" ] || (cd ics23-referee && go build -o "$bin/ics23-referee" .)
+(cd ../../circuits/native && go build -o "$bin/pyralog-prover" .)
 ls "$bin"

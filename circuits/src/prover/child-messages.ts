@@ -1,21 +1,48 @@
 /** What the process that asks for a proof and the one that makes it say to each other. */
 import type { Facts } from "@pyralog/chain/base";
-import type { JoinSplit } from "@pyralog/circuits/notes";
-import type { KeyEntry } from "./manifest.ts";
+import type { CircuitInput } from "./circuit.ts";
+import type { CachedFile } from "./key-cache.ts";
+import type { Proved } from "./prove-input.ts";
 import type { ProverErrorCode } from "./prover-error.ts";
+import type { Build, KeyReference } from "./proving-files.ts";
+import type { ProverSettings } from "./settings.ts";
 
-export interface ProverOrder {
-  readonly entry: KeyEntry;
-  readonly folder: string;
-  readonly scratch: string;
-  /** None where only the key is to be there. */
-  readonly split: JoinSplit | undefined;
+export type ProverTask =
+  | { readonly kind: "compile" }
+  | { readonly kind: "prepare" }
+  | { readonly kind: "prove"; readonly input: CircuitInput };
+
+export interface ProverOrder extends Pick<Build, "label" | "sources" | "expected" | "scratch"> {
+  readonly task: ProverTask;
+  readonly key: KeyReference | undefined;
+  readonly folders: readonly string[];
+  readonly settings: ProverSettings;
 }
 
-export type ProverNews =
+export interface CompiledFiles {
+  readonly constraints: CachedFile;
+  readonly witness: CachedFile;
+}
+
+export interface PreparedKey {
+  /** SHA-256 of the proving key, which lies at `path`. */
+  readonly provingKey: string;
+  readonly path: string;
+  /** SHA-256 of `verificationKeyJson`. */
+  readonly verificationKey: string;
+  /** As snarkjs exports it. */
+  readonly verificationKeyJson: string;
+}
+
+export interface ProverResults {
+  readonly compile: CompiledFiles;
+  readonly prepare: PreparedKey;
+  readonly prove: Proved;
+}
+
+export type ProverNews<Result = ProverResults[keyof ProverResults]> =
   | { readonly kind: "progress"; readonly stage: string; readonly done: number }
-  /** Empty where nothing was to be proved. */
-  | { readonly kind: "done"; readonly proof: Uint8Array }
+  | { readonly kind: "done"; readonly result: Result }
   | { readonly kind: "refused"; readonly code: ProverErrorCode; readonly facts: Facts }
   /** A mistake of ours. */
   | { readonly kind: "broken"; readonly error: Error };

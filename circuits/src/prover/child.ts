@@ -1,25 +1,35 @@
-/**
- * The process that makes one proof, or the key for it, and ends. snarkjs keeps threads running and
- * takes up to half a gigabyte, which all goes with this process.
- */
-import type { ProverNews, ProverOrder } from "./child-messages.ts";
-import { proveSplit } from "./prove-split.ts";
+/** The process that carries out one order and ends, which returns all the memory that it took. */
+import { rmSync } from "node:fs";
+import type { ProverNews, ProverOrder, ProverResults } from "./child-messages.ts";
+import { isFromSystem, KeyCache } from "./key-cache.ts";
+import { proveInput } from "./prove-input.ts";
 import { ProverError } from "./prover-error.ts";
-import { openProvingFiles } from "./proving-files.ts";
+import { compiledFile, openProvingFiles, type Build } from "./proving-files.ts";
 
 function tell(news: ProverNews): void {
-  process.send?.(news);
+  if (process.connected) process.send?.(news);
 }
 
 function see(stage: string, done: number): void {
   tell({ kind: "progress", stage, done });
 }
 
-async function carryOut({ split, ...place }: ProverOrder): Promise<Uint8Array> {
-  const files = await openProvingFiles({ ...place, see });
-  if (split === undefined) return new Uint8Array();
-  see("Proving", 0);
-  return proveSplit(split, { files, see: (done) => see("Proving", done) });
+async function carryOut(order: ProverOrder): Promise<ProverResults[keyof ProverResults]> {
+  const { task, key, settings, folders } = order;
+  const build: Build = { ...order, cache: new KeyCache(folders), threads: settings.threads, see };
+  const blameFolder = (error: unknown): never => {
+    if (!isFromSystem(error)) throw error;
+    const facts = { folder: folders[0] ?? "", reason: error.message };
+    throw new ProverError("KEY_FOLDER_UNUSABLE", facts);
+  };
+  if (task.kind === "compile") {
+    const constraints = await compiledFile(build, "constraints").catch(blameFolder);
+    return { constraints, witness: await compiledFile(build, "witness").catch(blameFolder) };
+  }
+  const files = await openProvingFiles(build, key).catch(blameFolder);
+  if (task.kind === "prove") return proveInput(task.input, { files, settings, see });
+  const { withVerificationKey } = await import("./verification-key-json.ts");
+  return withVerificationKey(files.provingKey);
 }
 
 function newsOf(error: unknown): ProverNews {
@@ -31,10 +41,13 @@ function newsOf(error: unknown): ProverNews {
 
 // The guard of our programs (`bin/guard.js`) lets a process end while its channel is open.
 process.channel?.ref();
-// Nobody waits any more. Whoever does stops this process once it has the result.
-process.once("disconnect", () => process.exit(1));
 process.once("message", (order: ProverOrder) => {
+  // The parent died, and cannot clean up. A parent that gets the result kills this process.
+  process.prependOnceListener("disconnect", () => {
+    rmSync(order.scratch, { recursive: true, force: true, maxRetries: 3 });
+    process.kill(process.pid, "SIGKILL");
+  });
   void carryOut(order)
-    .then((proof): ProverNews => ({ kind: "done", proof }), newsOf)
+    .then((result): ProverNews => ({ kind: "done", result }), newsOf)
     .then(tell);
 });

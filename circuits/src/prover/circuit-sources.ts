@@ -1,24 +1,26 @@
-/** The text of the circuit: our own templates, and circomlib's that they name. */
+/** The text of a circuit: our own templates, and circomlib's that they name. */
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
+import { assert } from "@pyralog/chain/base";
+import { joinSplit, type Circuit } from "./circuit.ts";
 
 /** By file name. No template of ours has the name of one of circomlib's. */
 export type CircuitSources = ReadonlyMap<string, string>;
-
-export const circuitName = "joinsplit";
 
 const own = fileURLToPath(new URL("../../circom", import.meta.url));
 const library = dirname(
   createRequire(import.meta.url).resolve("circomlib/circuits/poseidon.circom"),
 );
 
+const batchSizeArgument = /(?<==\s*Rollup\()\d+(?=\);\s*$)/;
+
 /** In the order of their names. */
-export function readSources(): CircuitSources {
+export function readSources(circuit: Circuit = joinSplit): CircuitSources {
   const sources = new Map<string, string>();
-  const wanted = [`${circuitName}.circom`];
+  const wanted = [`${circuit.name}.circom`];
   for (const name of wanted) {
     if (sources.has(name)) continue;
     const text = readSource(name);
@@ -27,7 +29,19 @@ export function readSources(): CircuitSources {
       wanted.push(match[1] ?? "");
     }
   }
+  if (circuit.name === "rollup") {
+    const main = sources.get("rollup.circom") ?? "";
+    assert(batchSizeArgument.test(main), "the rollup's main component takes the batch size");
+    sources.set("rollup.circom", main.replace(batchSizeArgument, String(circuit.batchSize)));
+  }
   return new Map([...sources].toSorted(([one], [other]) => (one < other ? -1 : 1)));
+}
+
+/** The name, without extension, of the file that has the main component. */
+export function mainOf(sources: CircuitSources): string {
+  const [name] = [...sources].find(([, text]) => /\bcomponent main\b/.test(text)) ?? [];
+  assert(name !== undefined, "a circuit has a main component");
+  return name.replace(/\.circom$/, "");
 }
 
 export function hashOfSources(sources: CircuitSources): string {

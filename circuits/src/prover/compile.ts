@@ -2,8 +2,9 @@
 import * as fs from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
+import { isMainThread } from "node:worker_threads";
 import { bindings, CircomRunner } from "circom2";
-import { circuitName, type CircuitSources } from "./circuit-sources.ts";
+import { mainOf, type CircuitSources } from "./circuit-sources.ts";
 
 export interface CompiledCircuit {
   /** What `readConstraints` reads. */
@@ -16,13 +17,15 @@ export interface CompiledCircuit {
 const optimisation = "--O2";
 
 /**
- * Holds this thread for seconds, and changes the process's directory meanwhile.
+ * Holds this thread for seconds, and changes the process's directory meanwhile. A worker thread
+ * cannot do that: its parent must have changed to `folder`.
  * @param folder empty, and left as it is afterwards
  */
 export async function compileCircuit(
   sources: CircuitSources,
   folder: string,
 ): Promise<CompiledCircuit> {
+  const circuitName = mainOf(sources);
   for (const [name, text] of sources) fs.writeFileSync(join(folder, name), text);
   const program = fs.readFileSync(createRequire(import.meta.url).resolve("circom2/circom.wasm"));
   const said: string[] = [];
@@ -33,13 +36,13 @@ export async function compileCircuit(
     bindings: { ...bindings, fs: { ...fs, writeSync: hearing(said) } },
   });
   const before = process.cwd();
-  process.chdir(folder);
+  if (isMainThread) process.chdir(folder);
   try {
     await runner.execute(program);
   } catch (error) {
     throw new Error(`The circuit does not compile: ${said.join("")}`, { cause: error });
   } finally {
-    process.chdir(before);
+    if (isMainThread) process.chdir(before);
   }
   const path = join(folder, circuitName);
   return {

@@ -3,6 +3,7 @@
  * equals a third one (iden3's `r1cs` format, version 1).
  */
 import { assert, textFromBytes } from "@pyralog/chain/base";
+import { fieldBytes, readField, sectionOf, viewOf } from "./sections.ts";
 
 interface Term {
   /** The sum that it belongs to: 0 and 1 are multiplied, 2 is their product. */
@@ -17,36 +18,24 @@ export interface Constraints {
   readonly signals: number;
   readonly publicSignals: number;
   readonly count: number;
-  readonly terms: readonly Term[];
+  /** Decoded anew on each pass: a large circuit has millions. */
+  readonly terms: Iterable<Term>;
 }
 
 const headerSection = 1;
 const constraintSection = 2;
 const wordBytes = 4;
-const fieldBytes = 32;
 
 export function readConstraints(bytes: Uint8Array): Constraints {
   assert(textFromBytes(bytes.subarray(0, 4)) === "r1cs", "a compiled circuit begins with its name");
-  const header = sectionOf(bytes, headerSection);
+  const header = viewOf(sectionOf(bytes, headerSection));
   assert(header.getUint32(0, true) === fieldBytes, "a number has 32 bytes");
   const signals = header.getUint32(36, true);
   const publicSignals = header.getUint32(40, true) + header.getUint32(44, true);
   const count = header.getUint32(60, true);
-  const terms = [...termsOf(sectionOf(bytes, constraintSection), count)];
+  const body = viewOf(sectionOf(bytes, constraintSection));
+  const terms = { [Symbol.iterator]: () => termsOf(body, count) };
   return { signals, publicSignals, count, terms };
-}
-
-function sectionOf(bytes: Uint8Array, wanted: number): DataView {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = 12; at < bytes.length;) {
-    const length = Number(view.getBigUint64(at + wordBytes, true));
-    const start = at + wordBytes + 8;
-    if (view.getUint32(at, true) === wanted) {
-      return new DataView(bytes.buffer, bytes.byteOffset + start, length);
-    }
-    at = start + length;
-  }
-  throw new RangeError(`the compiled circuit has no section ${wanted}`);
 }
 
 function* termsOf(view: DataView, count: number): Generator<Term> {
@@ -62,11 +51,4 @@ function* termsOf(view: DataView, count: number): Generator<Term> {
       }
     }
   }
-}
-
-function readField(view: DataView, at: number): bigint {
-  let value = 0n;
-  for (let word = 3; word >= 0; word--)
-    value = (value << 64n) | view.getBigUint64(at + 8 * word, true);
-  return value;
 }

@@ -5,14 +5,20 @@
  * as snarkjs writes it (Groth16, `zkey` version 1).
  */
 import { createHash } from "node:crypto";
-import { buildBn128 } from "ffjavascript";
 import { fromBigEndian } from "@pyralog/chain/base";
-import { quickenFields } from "@pyralog/circuits/curve";
 import { fieldOrder } from "@pyralog/circuits/notes";
 import type { Constraints } from "./constraints.ts";
+import { startCurveThreads } from "./wasm/curve-threads.ts";
 import { inverse, lagrangeAt, modulo } from "./field-arithmetic.ts";
-import { FixedBase } from "./fixed-base.ts";
-import { coefficientsOf, keyFile, littleEndian, word } from "./key-file.ts";
+import {
+  coefficientSection,
+  fileStart,
+  littleEndian,
+  section,
+  sectionStart,
+  word,
+} from "./key-file.ts";
+import { pointBytes } from "./sections.ts";
 
 interface Secrets {
   readonly tau: bigint;
@@ -21,7 +27,7 @@ interface Secrets {
   readonly delta: bigint;
 }
 
-const developmentSecrets: Secrets = {
+export const developmentSecrets: Secrets = {
   tau: knownNumber("tau"),
   alpha: knownNumber("alpha"),
   beta: knownNumber("beta"),
@@ -32,56 +38,58 @@ const developmentSecrets: Secrets = {
 const coordinateOrder =
   21888242871839275222246405745257275088696311157297823662689037894645226208583n;
 
-/** `see` is told how much is done, from 0 to 1. */
-export async function createDevelopmentKey(
-  constraints: Constraints,
-  { secrets = developmentSecrets, see = () => {} }: KeyOptions = {},
-): Promise<Uint8Array> {
-  const domain = domainOf(constraints);
-  const numbers = numbersOf(constraints, { domain, secrets });
-  const [first, second] = [
-    new FixedBase(await buildBn128(true, quickenFields), "G1"),
-    new FixedBase(await buildBn128(true, quickenFields), "G2"),
-  ];
-  const { alpha, beta, delta } = secrets;
-  const header = [
-    word(32),
-    littleEndian(coordinateOrder),
-    word(32),
-    littleEndian(fieldOrder),
-    word(constraints.signals),
-    word(constraints.publicSignals),
-    word(domain),
-    first.multiply([alpha, beta]),
-    second.multiply([beta, 1n]),
-    first.multiply([delta]),
-    second.multiply([delta]),
-  ];
-  const sections = [
-    [word(1)],
-    header,
-    [first.multiply(numbers.shown)],
-    coefficientsOf(constraints),
-  ];
-  const long = [
-    [first, numbers.one],
-    [first, numbers.other],
-    [second, numbers.other],
-    [first, numbers.hidden],
-    [first, numbers.quotient],
-  ] as const;
-  for (const [index, [group, scalars]] of long.entries()) {
-    see(index / long.length);
-    sections.push([group.multiply(scalars)]);
-  }
-  // Nobody contributed: no hash of a ceremony, and no list.
-  sections.push([new Uint8Array(64), word(0)]);
-  return keyFile(sections);
-}
+/** The points of so many scalars are one job for a thread. */
+const chunkLength = 4096;
 
-interface KeyOptions {
-  readonly secrets?: Secrets;
-  readonly see?: (done: number) => void;
+/**
+ * `see` is told how much is done, from 0 to 1.
+ * @yields the file, in chunks
+ */
+export async function* developmentKeyChunks(
+  constraints: Constraints,
+  { threads, see }: { readonly threads: number; readonly see: (done: number) => void },
+): AsyncGenerator<Uint8Array> {
+  const domain = domainOf(constraints);
+  const numbers = numbersOf(constraints, { domain, secrets: developmentSecrets });
+  const { pool } = await startCurveThreads(threads);
+  const multiply = (group: "G1" | "G2", scalars: readonly bigint[]): Promise<Uint8Array> =>
+    pool.run({ kind: "multiply", group, scalars });
+  try {
+    const { alpha, beta, delta } = developmentSecrets;
+    yield fileStart(10);
+    yield* section(1, [word(1)]);
+    yield* section(2, [
+      ...[coordinateOrder, fieldOrder].flatMap((order) => [word(32), littleEndian(order)]),
+      ...[constraints.signals, constraints.publicSignals, domain].map(word),
+      await multiply("G1", [alpha, beta]),
+      await multiply("G2", [beta, 1n]),
+      await multiply("G1", [delta]),
+      await multiply("G2", [delta]),
+    ]);
+    yield* section(3, [await multiply("G1", numbers.shown)]);
+    yield* coefficientSection(constraints);
+    const long = [
+      ["G1", numbers.one],
+      ["G1", numbers.other],
+      ["G2", numbers.other],
+      ["G1", numbers.hidden],
+      ["G1", numbers.quotient],
+    ] as const;
+    for (const [index, [group, scalars]] of long.entries()) {
+      yield sectionStart(5 + index, scalars.length * pointBytes[group]);
+      for (let start = 0; start < scalars.length; start += threads * chunkLength) {
+        see((index + start / scalars.length) / long.length);
+        const starts = Array.from({ length: threads }, (_, thread) => start + thread * chunkLength);
+        yield* await Promise.all(
+          starts.map((at) => multiply(group, scalars.slice(at, at + chunkLength))),
+        );
+      }
+    }
+    // Nobody contributed: no hash of a ceremony, and no list.
+    yield* section(10, [new Uint8Array(64), word(0)]);
+  } finally {
+    await pool.close();
+  }
 }
 
 /** What each point of the key is a multiple by. */

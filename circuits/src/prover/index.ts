@@ -1,41 +1,72 @@
 /**
- * Makes proofs for private transfers, each in a process of its own. The proving key is too large to
- * be given out with the program: it is made at first use, in well under two minutes.
+ * Groth16 proofs for the join-split and the rollup, each made in a child process. Proving keys are
+ * too large to ship: a development key is generated at first use, and a ceremony's key is loaded
+ * from a file or URL. Both are cached per user.
  */
 import { faultOf, type JoinSplit } from "@pyralog/circuits/notes";
-import { entryOf, type KeyEntry } from "./manifest.ts";
+import type { CompiledFiles, PreparedKey } from "./child-messages.ts";
+import { readSources } from "./circuit-sources.ts";
+import { joinSplit, labelOf, type Circuit, type CircuitInput } from "./circuit.ts";
+import { developmentEntryOf, entryOf } from "./manifest.ts";
+import type { Proved } from "./prove-input.ts";
 import { ProverError } from "./prover-error.ts";
-import { runProver, type ProverOptions } from "./run-prover.ts";
+import type { KeyReference } from "./proving-files.ts";
+import { runProver, type CircuitText, type ProverOptions } from "./run-prover.ts";
+import { inputOf } from "./witness-input.ts";
 
+export type { Circuit } from "./circuit.ts";
+export { buildNativeProver, findNativeProver } from "./native-prover.ts";
 export { ProverError, type ProverErrorCode } from "./prover-error.ts";
+export type { KeyReference } from "./proving-files.ts";
 export type { ProverOptions, ProverProgress } from "./run-prover.ts";
+export { readProverSettings } from "./settings.ts";
 
-interface KeyChoice {
-  /** The hash of the network's verification key; without it the development key is used. */
+interface SplitOptions extends ProverOptions {
+  /** For chains without a key registry: the hash of a verification key in the manifest. */
   readonly verificationKey?: string;
 }
 
-/** Makes the proving key if it is missing. @throws ProverError */
-export async function prepareProvingKey(
-  options: ProverOptions & KeyChoice,
-): Promise<{ readonly verificationKey: string }> {
-  const entry = chosenEntry(options);
-  await runProver({ entry, split: undefined }, options);
-  return { verificationKey: entry.verificationKey };
+/** The proof has been verified. @throws ProverError */
+export async function proveCircuit(
+  { circuit, input }: { readonly circuit: Circuit; readonly input: CircuitInput },
+  options: ProverOptions = {},
+): Promise<Proved> {
+  const proved = await runProver({ ...textOf(circuit), task: { kind: "prove", input } }, options);
+  return { ...proved, proof: Uint8Array.from(proved.proof) };
 }
 
-/** @returns 256 bytes. @throws ProverError */
-export async function prove(
-  split: JoinSplit,
-  options: ProverOptions & KeyChoice,
-): Promise<Uint8Array> {
+/** Generates or loads the proving key if it is not cached. @throws ProverError */
+export async function prepareKey(
+  circuit: Circuit,
+  options: ProverOptions = {},
+): Promise<PreparedKey> {
+  return runProver({ ...textOf(circuit), task: { kind: "prepare" } }, options);
+}
+
+/** Compiles the circuit if it is not cached. @throws ProverError */
+export async function compileCached(
+  circuit: Circuit,
+  options: ProverOptions = {},
+): Promise<CompiledFiles> {
+  return runProver({ ...textOf(circuit), task: { kind: "compile" } }, options);
+}
+
+/** Proves a private transfer. @returns 256 bytes. @throws ProverError */
+export async function prove(split: JoinSplit, options: SplitOptions): Promise<Uint8Array> {
   const fault = faultOf(split);
   if (fault !== undefined) throw new ProverError("STATEMENT_BROKEN", { fault });
-  return runProver({ entry: chosenEntry(options), split }, options);
+  const key = options.key ?? listedKey(options.verificationKey);
+  const input = inputOf(split);
+  return (await proveCircuit({ circuit: joinSplit, input }, { ...options, key })).proof;
 }
 
-function chosenEntry({ verificationKey }: KeyChoice): KeyEntry {
+function textOf(circuit: Circuit): CircuitText {
+  const label = labelOf(circuit);
+  return { label, sources: readSources(circuit), expected: developmentEntryOf(circuit) };
+}
+
+function listedKey(verificationKey: string | undefined): KeyReference {
   const entry = entryOf(verificationKey);
-  if (entry !== undefined) return entry;
+  if (entry !== undefined) return { hash: entry.provingKey, isDevelopment: entry.isDevelopment };
   throw new ProverError("KEY_UNKNOWN", { verificationKey: verificationKey ?? "development" });
 }

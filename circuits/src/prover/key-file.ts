@@ -1,40 +1,57 @@
-/** How snarkjs stores a proving key: numbered sections, all numbers little-endian. */
+/** Writes the parts of a proving key as snarkjs stores it. */
 import { bigEndian, bytesFromText, concatBytes } from "@pyralog/chain/base";
 import type { Constraints } from "./constraints.ts";
 import { modulo } from "./field-arithmetic.ts";
+import { fieldBytes, viewOf } from "./sections.ts";
 
-const fieldBytes = 32;
-/** Numbers in Montgomery form are multiplied by this; factors of constraints even twice. */
-const montgomery = 2n ** 256n;
+/** Coefficients carry the Montgomery factor 2^256 twice. */
+const montgomeryTwice = modulo(2n ** 512n);
+const rowBytes = 12 + fieldBytes;
+const chunkRows = 16_384;
 
-/** Each section is given in parts; the first one has the number 1. */
-export function keyFile(sections: readonly (readonly Uint8Array[])[]): Uint8Array {
-  const numbered = sections.flatMap((parts, index) => {
-    const length = parts.reduce((sum, part) => sum + part.length, 0);
-    return [word(index + 1), word(length), word(0), ...parts];
-  });
-  return concatBytes([bytesFromText("zkey"), word(1), word(sections.length), ...numbered]);
+export function fileStart(sections: number): Uint8Array {
+  return concatBytes([bytesFromText("zkey"), word(1), word(sections)]);
 }
 
-/** The two sums of each constraint, then one row for each public signal. */
-export function coefficientsOf(constraints: Constraints): readonly Uint8Array[] {
-  const { terms, count, publicSignals } = constraints;
-  const twice = modulo(montgomery * montgomery);
-  const rows = terms
-    .filter(({ sum }) => sum < 2)
-    .flatMap(({ sum, constraint, signal, factor }) => [
-      word(sum),
-      word(constraint),
-      word(signal),
-      littleEndian(modulo(factor * twice)),
-    ]);
-  const shown = Array.from({ length: publicSignals + 1 }, (_, signal) => [
-    word(0),
-    word(count + signal),
-    word(signal),
-    littleEndian(twice),
-  ]);
-  return [word(rows.length / 4 + shown.length), ...rows, ...shown.flat()];
+export function sectionStart(id: number, length: number): Uint8Array {
+  return concatBytes([word(id), littleEndian(BigInt(length), 8)]);
+}
+
+export function section(id: number, parts: readonly Uint8Array[]): readonly Uint8Array[] {
+  const body = concatBytes(parts);
+  return [sectionStart(id, body.length), body];
+}
+
+export function* coefficientSection(constraints: Constraints): Generator<Uint8Array> {
+  let count = 0;
+  for (const _ of rowsOf(constraints)) count++;
+  yield sectionStart(4, 4 + count * rowBytes);
+  yield word(count);
+  let chunk = new Uint8Array(chunkRows * rowBytes);
+  let [view, at] = [viewOf(chunk), 0];
+  for (const { sum, constraint, signal, factor } of rowsOf(constraints)) {
+    view.setUint32(at, sum, true);
+    view.setUint32(at + 4, constraint, true);
+    view.setUint32(at + 8, signal, true);
+    const value = modulo(factor * montgomeryTwice);
+    for (let limb = 0; limb < 4; limb++) {
+      view.setBigUint64(at + 12 + 8 * limb, value >> BigInt(64 * limb), true);
+    }
+    at += rowBytes;
+    if (at < chunk.length) continue;
+    yield chunk;
+    chunk = new Uint8Array(chunk.length);
+    [view, at] = [viewOf(chunk), 0];
+  }
+  yield chunk.subarray(0, at);
+}
+
+/** @yields the two factors of each constraint, then one row for each public signal */
+function* rowsOf({ terms, count, publicSignals }: Constraints): Constraints["terms"] {
+  for (const term of terms) if (term.sum < 2) yield term;
+  for (let signal = 0; signal <= publicSignals; signal++) {
+    yield { sum: 0, constraint: count + signal, signal, factor: 1n };
+  }
 }
 
 export function word(value: number): Uint8Array {

@@ -1,17 +1,12 @@
 /**
- * The keys that there are. Each line follows from the one before it: whoever trusts the sources can
- * make the others again and compare.
+ * The keys that come with the program. Each hash follows from the one before it: whoever trusts the
+ * sources can make the others again and compare.
  */
 import { readFileSync } from "node:fs";
+import type { Circuit } from "./circuit.ts";
 
-/** Hashes are SHA-256 in hex. */
-export interface KeyEntry {
-  /** Its verification key is the file of this name beside the manifest. */
-  readonly name: string;
-  /** Made from secrets that everybody knows: only chains marked `dev` accept it. */
-  readonly isDevelopment: boolean;
-  /** The version of the pool's module that brings it to chains which have an earlier key. */
-  readonly since: number;
+/** SHA-256 in hex. */
+export interface KeyHashes {
   readonly sources: string;
   readonly constraints: string;
   readonly witness: string;
@@ -19,18 +14,34 @@ export interface KeyEntry {
   readonly verificationKey: string;
 }
 
-const manifest = new URL("../../keys/manifest.json", import.meta.url);
+/** A key of the join-split. */
+export interface KeyEntry extends KeyHashes {
+  /** Its verification key is the file of this name beside the manifest. */
+  readonly name: string;
+  /** Made from secrets that everybody knows: only chains marked `dev` accept it. */
+  readonly isDevelopment: boolean;
+  /** The version of the pool's module that brings it to chains which have an earlier key. */
+  readonly since: number;
+}
 
-export function readManifest(): readonly KeyEntry[] {
-  const { keys }: { readonly keys: readonly KeyEntry[] } = JSON.parse(
-    readFileSync(manifest, "utf8"),
-  );
-  return keys;
+export interface Manifest {
+  readonly keys: readonly KeyEntry[];
+  /** Development keys of the rollup. */
+  readonly rollup?: readonly (KeyHashes & { readonly name: string; readonly batchSize: number })[];
+}
+
+export function readManifest(): Manifest {
+  return JSON.parse(readFileSync(new URL("../../keys/manifest.json", import.meta.url), "utf8"));
 }
 
 /** The key that `verificationKey` is the hash of; the development key where none is named. */
 export function entryOf(verificationKey: string | undefined): KeyEntry | undefined {
-  return readManifest().findLast((entry) =>
+  return readManifest().keys.findLast((entry) =>
     verificationKey === undefined ? entry.isDevelopment : entry.verificationKey === verificationKey,
   );
+}
+
+export function developmentEntryOf(circuit: Circuit): KeyHashes | undefined {
+  if (circuit.name === "joinsplit") return entryOf(undefined);
+  return readManifest().rollup?.findLast(({ batchSize }) => batchSize === circuit.batchSize);
 }

@@ -3,12 +3,22 @@ import { ChainError, type Facts } from "@pyralog/chain/base";
 export type ProverErrorCode =
   /** What is to be proved is not true: `fault` says which part. */
   | "STATEMENT_BROKEN"
+  /** No rollup circuit has this `batchSize`. */
+  | "CIRCUIT_UNKNOWN"
   /** This program knows no verification key with the hash `verificationKey`. */
   | "KEY_UNKNOWN"
   /** The circuit or its key came out otherwise than the manifest says: `what` differs. */
   | "KEYS_DIFFER"
-  /** The key comes from a ceremony and cannot be made here: `path` is where it belongs. */
+  /** The key comes from a ceremony and no location of it is known. */
   | "PROVING_KEY_MISSING"
+  /** No location yielded a file with the key's `hash`: `reasons` says why. */
+  | "PROVING_KEY_UNAVAILABLE"
+  /** The proof did not verify under its own key. */
+  | "PROOF_INVALID"
+  /** An environment variable of the prover has a wrong value. */
+  | "SETTING_INVALID"
+  /** The native prover cannot be built, or was demanded and failed. */
+  | "NATIVE_PROVER_FAILED"
   /** The folder for keys cannot be read or written. */
   | "KEY_FOLDER_UNUSABLE"
   /** The proving process ended before it answered, for instance for want of memory. */
@@ -22,12 +32,26 @@ const texts: Readonly<Record<ProverErrorCode, (facts: Facts) => string>> = {
   KEYS_DIFFER: ({ what }) =>
     `The proving key cannot be made: its ${String(what)} came out otherwise than it must. ` +
     "Install the program again, with the versions of its packages that it names.",
-  PROVING_KEY_MISSING: ({ path }) =>
-    `The proving key of this network is missing: put it at ${String(path)}.`,
+  CIRCUIT_UNKNOWN: ({ batchSize, batchSizeMax }) =>
+    `The batch size is a whole number from 1 to ${String(batchSizeMax)}, not ${String(batchSize)}.`,
+  PROVING_KEY_MISSING: ({ hash }) =>
+    `The proving key of this network (SHA-256 ${String(hash)}) is missing, and the chain names ` +
+    "no URL for it: set PYRALOG_PROVING_KEY to its file or URL.",
+  PROVING_KEY_UNAVAILABLE: ({ hash, reasons }) =>
+    `The proving key with the SHA-256 ${String(hash)} cannot be loaded: ${String(reasons)}. ` +
+    "Set PYRALOG_PROVING_KEY to a file or URL that has it.",
+  PROOF_INVALID: ({ reason }) =>
+    `The proof is invalid: ${String(reason)}. The network's key may be for another version of ` +
+    "the circuit: install the version that the network runs.",
+  SETTING_INVALID: ({ name, value, expected }) =>
+    `${String(name)} is "${String(value)}": set it to ${String(expected)}.`,
+  NATIVE_PROVER_FAILED: ({ reason }) => `The native prover is unusable: ${String(reason)}.`,
   KEY_FOLDER_UNUSABLE: ({ folder, reason }) =>
-    `Proving keys cannot be kept in ${String(folder)}: ${String(reason)}.`,
+    `Proving keys cannot be kept in ${String(folder)}: ${String(reason)}. ` +
+    "Set XDG_CACHE_HOME to a writable folder.",
   PROVER_ENDED: ({ how }) =>
-    `The proving process ended early (${String(how)}). It needs 600 MB of free memory.`,
+    `The proving process ended early (${String(how)}). It needs 600 MB of free memory for a ` +
+    "private payment, and 1.5 GB for a rollup batch of the default size.",
 };
 
 export class ProverError extends ChainError<ProverErrorCode> {

@@ -1,112 +1,138 @@
 /**
- * The proving key and the program that goes with it, in the folder of whoever proves. They are read
- * only if their hashes are those of the manifest, and made anew otherwise.
+ * Finds, or else makes, what proving needs: the compiled circuit and the proving key. The two are
+ * cached apart, so that a key from a ceremony needs no development key, and the reverse.
  */
-import { createHash, randomUUID } from "node:crypto";
-import { mkdir, open, readFile, rename, rm } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { hashOfSources, readSources } from "./circuit-sources.ts";
-import { compileCircuit } from "./compile.ts";
+import { hashOfSources, mainOf, type CircuitSources } from "./circuit-sources.ts";
 import { readConstraints } from "./constraints.ts";
-import { createDevelopmentKey } from "./development-key.ts";
-import type { KeyEntry } from "./manifest.ts";
-import type { ProvingFiles } from "./prove-split.ts";
+import type { CachedFile, KeyCache } from "./key-cache.ts";
+import { loadKey } from "./load-key.ts";
+import type { KeyHashes } from "./manifest.ts";
 import { ProverError } from "./prover-error.ts";
+import { ThreadPool } from "./thread-pool.ts";
 
-export interface FilesPlace {
-  readonly entry: KeyEntry;
-  readonly folder: string;
-  /** Empty, for what is needed only while the key is made. */
+export interface ProvingFiles {
+  /** The program that finds the value of each signal. */
+  readonly witness: CachedFile;
+  readonly provingKey: CachedFile;
+}
+
+/** A proving key, as a chain names it. */
+export interface KeyReference {
+  /** SHA-256 of the file, in hex. */
+  readonly hash: string;
+  /** Files or URLs, tried in order if the key is not cached. */
+  readonly locations?: readonly string[];
+  /** It may be generated here. */
+  readonly isDevelopment?: boolean;
+}
+
+export interface Build {
+  readonly label: string;
+  readonly sources: CircuitSources;
+  /** What the manifest says must come out, if it lists this circuit. */
+  readonly expected: KeyHashes | undefined;
+  readonly cache: KeyCache;
+  /** Empty, for the compiler's files. */
   readonly scratch: string;
+  readonly threads: number;
   readonly see: (stage: string, done: number) => void;
 }
 
-/** @throws ProverError */
-export async function openProvingFiles(place: FilesPlace): Promise<ProvingFiles> {
-  const { entry, folder } = place;
-  const paths = pathsOf(entry, folder);
-  try {
-    const witness = await readChecked(paths.witness, entry.witness);
-    const provingKey = await readChecked(paths.provingKey, entry.provingKey);
-    if (witness !== undefined && provingKey !== undefined) return { witness, provingKey };
-    if (!entry.isDevelopment && provingKey === undefined) {
-      throw new ProverError("PROVING_KEY_MISSING", { path: paths.provingKey });
-    }
-    await mkdir(folder, { recursive: true });
-    const files = await makeFiles(place, provingKey);
-    await write(paths.witness, files.witness);
-    if (provingKey === undefined) await write(paths.provingKey, files.provingKey);
-    return files;
-  } catch (error) {
-    if (!isFromSystem(error)) throw error;
-    throw new ProverError("KEY_FOLDER_UNUSABLE", { folder, reason: error.message });
-  }
+/** Without `key`, the development key is used. @throws ProverError */
+export async function openProvingFiles(build: Build, key?: KeyReference): Promise<ProvingFiles> {
+  const provingKey = await provingKeyOf(build, key);
+  return { provingKey, witness: await compiledFile(build, "witness") };
 }
 
-/** Named by their hashes, so that keys of several versions and networks lie beside one another. */
-export function pathsOf(
-  { name, witness, provingKey }: KeyEntry,
-  folder: string,
-): { readonly witness: string; readonly provingKey: string } {
+/** @throws ProverError */
+export function compiledFile(build: Build, part: "constraints" | "witness"): Promise<CachedFile> {
+  const { cache, expected } = build;
+  const name = nameOf(build);
+  return cache.findOrBuild(name, {
+    async find() {
+      const hash = expected?.[part] ?? (await cache.recall(`${name}.${part}`));
+      return cache.find(part === "witness" ? "wasm" : "r1cs", hash);
+    },
+    build: async () => (await compile(build))[part],
+    onWait: () => build.see("Waiting for another process that compiles the circuit", 0),
+  });
+}
+
+/** In a thread, whose memory is returned before the key is made. */
+async function compile(build: Build): Promise<Record<"constraints" | "witness", CachedFile>> {
+  const { label, sources, expected, cache, scratch } = build;
+  demand("sources", expected === undefined || hashOfSources(sources) === expected.sources);
+  build.see("Compiling the circuit", 0);
+  const pool = new ThreadPool(1);
+  const before = process.cwd();
+  process.chdir(scratch);
+  try {
+    await pool.run({ kind: "compile", sources, folder: scratch });
+  } finally {
+    process.chdir(before);
+    await pool.close();
+  }
+  const keep = async (part: "constraints" | "witness", path: string): Promise<CachedFile> => {
+    const file = await cache.store(createReadStream(join(scratch, path)), {
+      label,
+      extension: part === "witness" ? "wasm" : "r1cs",
+      check: (hash) => demand(part, expected === undefined || hash === expected[part]),
+    });
+    await cache.remember(`${nameOf(build)}.${part}`, file.hash);
+    return file;
+  };
+  const main = mainOf(sources);
   return {
-    witness: join(folder, `${name}-${witness.slice(0, 16)}.wasm`),
-    provingKey: join(folder, `${name}-${provingKey.slice(0, 16)}.zkey`),
+    constraints: await keep("constraints", `${main}.r1cs`),
+    witness: await keep("witness", join(`${main}_js`, `${main}.wasm`)),
   };
 }
 
-async function makeFiles(
-  { entry, scratch, see }: FilesPlace,
-  known: Uint8Array | undefined,
-): Promise<ProvingFiles> {
-  see("Compiling the circuit", 0);
-  const sources = readSources();
-  demand("sources", hashOfSources(sources) === entry.sources);
-  const { constraints, witness } = await compileCircuit(sources, scratch);
-  demand("constraints", hashOf(constraints) === entry.constraints);
-  demand("witness program", hashOf(witness) === entry.witness);
-  if (known !== undefined) return { witness, provingKey: known };
-  const provingKey = await createDevelopmentKey(readConstraints(constraints), {
-    see: (done) => see("Making the proving key", done),
+function provingKeyOf(build: Build, key: KeyReference | undefined): Promise<CachedFile> {
+  const { cache, label, expected, see } = build;
+  const wanted = key?.hash ?? expected?.provingKey;
+  const name = `${nameOf(build)}.key`;
+  return cache.findOrBuild(name, {
+    find: async () => cache.find("zkey", wanted ?? (await cache.recall(name))),
+    async build() {
+      if (key === undefined || key.isDevelopment === true || wanted === expected?.provingKey) {
+        const file = await generateKey(build, wanted);
+        await cache.remember(name, file.hash);
+        return file;
+      }
+      const { hash, locations = [] } = key;
+      if (locations.length === 0) throw new ProverError("PROVING_KEY_MISSING", { hash });
+      return loadKey(cache, {
+        hash,
+        label,
+        locations,
+        see: (done) => see("Loading the proving key", done),
+      });
+    },
+    onWait: () => see("Waiting for another process that prepares the proving key", 0),
   });
-  demand("proving key", hashOf(provingKey) === entry.provingKey);
-  return { witness, provingKey };
+}
+
+async function generateKey(build: Build, wanted: string | undefined): Promise<CachedFile> {
+  const { path } = await compiledFile(build, "constraints");
+  const see = (done: number): void => build.see("Making the proving key", done);
+  see(0);
+  const { developmentKeyChunks } = await import("./development-key.ts");
+  const constraints = readConstraints(await readFile(path));
+  return build.cache.store(developmentKeyChunks(constraints, { threads: build.threads, see }), {
+    label: `${build.label}-development`,
+    extension: "zkey",
+    check: (hash) => demand("proving key", wanted === undefined || hash === wanted),
+  });
+}
+
+function nameOf({ label, sources }: Build): string {
+  return `${label}-${hashOfSources(sources).slice(0, 16)}`;
 }
 
 function demand(what: string, isSame: boolean): void {
   if (!isSame) throw new ProverError("KEYS_DIFFER", { what });
-}
-
-async function readChecked(path: string, hash: string): Promise<Uint8Array | undefined> {
-  try {
-    const bytes = await readFile(path);
-    return hashOf(bytes) === hash ? bytes : undefined;
-  } catch (error) {
-    if (isFromSystem(error) && error.code === "ENOENT") return undefined;
-    throw error;
-  }
-}
-
-/** All or nothing: a crash leaves no half of a file under its name. */
-async function write(path: string, bytes: Uint8Array): Promise<void> {
-  const aside = `${path}.${randomUUID()}`;
-  try {
-    const file = await open(aside, "wx");
-    try {
-      await file.writeFile(bytes);
-      await file.sync();
-    } finally {
-      await file.close();
-    }
-    await rename(aside, path);
-  } finally {
-    await rm(aside, { force: true });
-  }
-}
-
-function hashOf(bytes: Uint8Array): string {
-  return createHash("sha256").update(bytes).digest("hex");
-}
-
-function isFromSystem(error: unknown): error is NodeJS.ErrnoException {
-  return error instanceof Error && "syscall" in error;
 }

@@ -2,14 +2,23 @@
 import { fork, type ChildProcess } from "node:child_process";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { join, resolve as resolvePath } from "node:path";
 import { fileURLToPath } from "node:url";
-import type { ProverNews, ProverOrder } from "./child-messages.ts";
+import type { ProverNews, ProverOrder, ProverResults, ProverTask } from "./child-messages.ts";
 import { ProverError } from "./prover-error.ts";
+import type { KeyReference } from "./proving-files.ts";
+import { readProverSettings, type ProverSettings } from "./settings.ts";
 
 export interface ProverOptions {
-  /** Where proving keys are kept; made if it is missing. */
-  readonly folder: string;
+  /** Without it the development key is used. */
+  readonly key?: KeyReference | undefined;
+  /**
+   * Where earlier releases kept keys. Those found there are used, and new ones go there if the
+   * user's cache cannot be written.
+   */
+  readonly folder?: string;
+  /** In place of what the environment says. */
+  readonly settings?: Partial<ProverSettings>;
   /** `done` goes from 0 to 1 in each stage; not every stage comes each time. */
   readonly progress?: (progress: ProverProgress) => void;
   /** Ends the work. What is thrown then is the signal's reason. */
@@ -21,14 +30,23 @@ export interface ProverProgress {
   readonly done: number;
 }
 
+export type CircuitText = Pick<ProverOrder, "label" | "sources" | "expected">;
+
 const entry = fileURLToPath(new URL("./child.ts", import.meta.url));
 
-/** @returns the proof, or nothing where none was asked for. @throws ProverError */
-export async function runProver(
-  order: Pick<ProverOrder, "entry" | "split">,
-  { folder, progress = () => {}, signal }: ProverOptions,
-): Promise<Uint8Array> {
+/** @throws ProverError */
+export async function runProver<Task extends ProverTask>(
+  order: CircuitText & { readonly task: Task },
+  options: ProverOptions,
+): Promise<ProverResults[Task["kind"]]> {
+  const { folder, progress = () => {}, signal } = options;
   signal?.throwIfAborted();
+  const settings = { ...readProverSettings(), ...options.settings };
+  const folders = [join(settings.cache, "proving-keys"), folder ?? []].flat();
+  const key = options.key && {
+    ...options.key,
+    locations: [...settings.keyLocations, ...(options.key.locations ?? [])],
+  };
   const scratch = await mkdtemp(join(tmpdir(), "pyralog-prover-"));
   const child = fork(entry, { serialization: "advanced", stdio: "ignore" });
   const ended = endOf(child);
@@ -36,8 +54,11 @@ export async function runProver(
   signal?.addEventListener("abort", stop);
   try {
     if (signal?.aborted === true) stop();
-    child.send({ ...order, folder, scratch } satisfies ProverOrder);
-    return await Promise.race([resultOf(child, progress), ended.then(refuseEnd)]);
+    const place = { folders: folders.map((path) => resolvePath(path)), scratch };
+    // A failure to send shows as the end of the process.
+    child.send({ ...order, ...place, key, settings } satisfies ProverOrder, () => undefined);
+    const result = resultOf<ProverResults[Task["kind"]]>(child, progress);
+    return await Promise.race([result, ended.then(refuseEnd)]);
   } catch (error) {
     signal?.throwIfAborted();
     throw error;
@@ -62,17 +83,17 @@ function refuseEnd(how: string): never {
 }
 
 /** The process waits to be stopped once it has told its result, so that no news is lost. */
-function resultOf(
+function resultOf<Result>(
   child: ChildProcess,
   progress: (progress: ProverProgress) => void,
-): Promise<Uint8Array> {
+): Promise<Result> {
   return new Promise((resolve, reject) => {
-    child.on("message", (news: ProverNews) => {
+    child.on("message", (news: ProverNews<Result>) => {
       switch (news.kind) {
         case "progress":
           return progress({ stage: news.stage, done: news.done });
         case "done":
-          return resolve(Uint8Array.from(news.proof));
+          return resolve(news.result);
         case "refused":
           return reject(new ProverError(news.code, news.facts));
         case "broken":

@@ -3,11 +3,12 @@
 declare namespace WebAssembly {
   class Memory {
     readonly buffer: ArrayBuffer;
+    constructor(pages: { readonly initial: number });
     grow(pages: number): number;
   }
   class Module {
     readonly [Symbol.toStringTag]: string;
-    constructor(program: Uint8Array<ArrayBuffer>);
+    constructor(program: Uint8Array);
   }
   class Instance {
     readonly exports: Readonly<Record<string, (...args: readonly number[]) => number>>;
@@ -17,6 +18,8 @@ declare namespace WebAssembly {
 
 declare module "ffjavascript" {
   export interface WasmThread {
+    /** The compiled program; only of a curve for one thread. */
+    readonly code: Uint8Array;
     readonly memory: WebAssembly.Memory;
     readonly instance: {
       readonly exports: Readonly<Record<string, (...args: readonly number[]) => number>>;
@@ -30,6 +33,10 @@ declare module "ffjavascript" {
     /** The generator: affine, in Montgomery form. */
     readonly gAffine: Uint8Array;
     toAffine(point: Uint8Array): Uint8Array;
+    add(one: Uint8Array, other: Uint8Array): Uint8Array;
+    timesFr(point: Uint8Array, scalar: Uint8Array): Uint8Array;
+    /** Big-endian coordinates, as EIP-197 orders them. */
+    toRprUncompressed(bytes: Uint8Array, offset: number, point: Uint8Array): void;
     /** Σ kᵢ·Pᵢ: affine points in Montgomery form, and a number of 32 bytes for each. */
     multiExpAffine: (points: Uint8Array, numbers: Uint8Array) => Promise<Uint8Array>;
   }
@@ -37,6 +44,15 @@ declare module "ffjavascript" {
     readonly tm: WasmThread;
     readonly G1: CurveGroup;
     readonly G2: CurveGroup;
+    /** Scalars, in Montgomery form. */
+    readonly Fr: {
+      readonly one: Uint8Array;
+      /** Entry k is a root of unity of order 2^k. */
+      readonly w: readonly Uint8Array[];
+      random(): Uint8Array;
+      mul(one: Uint8Array, other: Uint8Array): Uint8Array;
+      neg(value: Uint8Array): Uint8Array;
+    };
     terminate(): Promise<void>;
   }
   /** Instructions; each function of the builder answers with those for one step. */

@@ -1,7 +1,8 @@
 /** The statement under the names that the circuit has for its parts. */
 import { commitmentsOf, nullifiersOf, type JoinSplit } from "@pyralog/circuits/notes";
+import type { CircuitInput } from "./circuit.ts";
 
-export function inputOf(split: JoinSplit): Readonly<Record<string, unknown>> {
+export function inputOf(split: JoinSplit): CircuitInput {
   const { anchor, asset, enters, leaves, fee, context, spendKey, nullifyingKey } = split;
   const { inputs, outputs } = split;
   return {

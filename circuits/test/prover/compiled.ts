@@ -11,7 +11,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { hashOfSources, type CircuitSources } from "../../src/prover/circuit-sources.ts";
+import { hashOfSources, mainOf, type CircuitSources } from "../../src/prover/circuit-sources.ts";
 import { compileCircuit, type CompiledCircuit } from "../../src/prover/compile.ts";
 
 /** What tests of the prover keep between runs; git ignores it. */
@@ -33,9 +33,10 @@ export async function compiled(sources: CircuitSources): Promise<CompiledCircuit
       rmSync(scratch, { recursive: true, force: true });
     }
   }
+  const main = mainOf(sources);
   return {
-    constraints: readFileSync(join(folder, "joinsplit.r1cs")),
-    witness: readFileSync(join(folder, "joinsplit_js", "joinsplit.wasm")),
+    constraints: readFileSync(join(folder, `${main}.r1cs`)),
+    witness: readFileSync(join(folder, `${main}_js`, `${main}.wasm`)),
   };
 }
 

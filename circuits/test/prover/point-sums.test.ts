@@ -4,10 +4,10 @@ import fc from "fast-check";
 import { before, describe, it } from "mocha";
 import { bigEndian, concatBytes } from "@pyralog/chain/base";
 import { fieldOrder } from "@pyralog/circuits/notes";
-import { FixedBase } from "../../src/prover/fixed-base.ts";
-import { addPairAdders } from "../../src/prover/pair-adder.ts";
-import { sumOfProducts } from "../../src/prover/point-sums.ts";
-import { signedDigits } from "../../src/prover/signed-digits.ts";
+import { FixedBase } from "../../src/prover/wasm/fixed-base.ts";
+import { addPairAdders } from "../../src/prover/wasm/pair-adder.ts";
+import { sumOfProducts } from "../../src/prover/wasm/point-sums.ts";
+import { signedDigits } from "../../src/prover/wasm/signed-digits.ts";
 
 const littleEndian = (value: bigint): Uint8Array => bigEndian(value, 32).toReversed();
 /** Few, so that sums meet equal points, opposite ones, and the one at infinity. */

@@ -1,24 +1,20 @@
 import assert from "node:assert/strict";
-import { createHash } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, describe, it } from "mocha";
 import { groth16 } from "snarkjs";
 import { defined } from "@pyralog/chain/base";
 import { publicInputsOf } from "@pyralog/circuits/notes";
-import { prepareProvingKey, prove } from "@pyralog/circuits/prover";
+import { prepareKey, prove } from "@pyralog/circuits/prover";
 import { entryOf } from "../../src/prover/manifest.ts";
-import { openProvingFiles, pathsOf } from "../../src/prover/proving-files.ts";
 import { aJoinSplit } from "../notes/a-join-split.ts";
-import { cacheFolder } from "./compiled.ts";
 import { endCurve } from "./end-curve.ts";
 import { proofFrom } from "./proof-from.ts";
 
 const scratch = mkdtempSync(join(tmpdir(), "pyralog-prover-test-"));
-const folder = cacheFolder;
+const settings = { prover: "wasm" };
 const development = defined(entryOf(undefined), "there is a development key");
-const place = { folder: scratch, scratch, see: () => {} };
 
 describe("the prover", function () {
   this.timeout(600_000);
@@ -29,12 +25,12 @@ describe("the prover", function () {
   });
 
   it("makes the key that the manifest names, and with it proofs that hold", async () => {
-    const { verificationKey } = await prepareProvingKey({ folder });
+    const { verificationKey } = await prepareKey({ name: "joinsplit" });
     assert.equal(verificationKey, development.verificationKey);
     const split = aJoinSplit();
     const stages = new Map<string, number[]>();
     const proof = await prove(split, {
-      folder,
+      settings,
       progress: ({ stage, done }) => stages.set(stage, [...(stages.get(stage) ?? []), done]),
     });
     assert.equal(proof.length, 256);
@@ -51,7 +47,7 @@ describe("the prover", function () {
   });
 
   it("says what is wrong with a statement that does not hold", async () => {
-    await assert.rejects(prove(aJoinSplit({ fee: 2n }), { folder }), {
+    await assert.rejects(prove(aJoinSplit({ fee: 2n }), { settings }), {
       code: "STATEMENT_BROKEN",
       message: "This cannot be proved: what comes in is not what goes out.",
     });
@@ -60,20 +56,20 @@ describe("the prover", function () {
   it("stops when it is told to, before it began and while it works", async () => {
     const reason = new Error("changed my mind");
     await assert.rejects(
-      prove(aJoinSplit(), { folder, signal: AbortSignal.abort(reason) }),
+      prove(aJoinSplit(), { settings, signal: AbortSignal.abort(reason) }),
       reason,
     );
     const controller = new AbortController();
     const progress = (): void => controller.abort(reason);
     const { signal } = controller;
-    await assert.rejects(prove(aJoinSplit(), { folder, signal, progress }), reason);
+    await assert.rejects(prove(aJoinSplit(), { settings, signal, progress }), reason);
   });
 
   it("says so when its process ends early", async () => {
     const before = process.env["NODE_OPTIONS"];
     process.env["NODE_OPTIONS"] = `--require ${join(scratch, "nothing.cjs")}`;
     try {
-      await assert.rejects(prove(aJoinSplit(), { folder }), { code: "PROVER_ENDED" });
+      await assert.rejects(prove(aJoinSplit(), { settings }), { code: "PROVER_ENDED" });
     } finally {
       if (before === undefined) delete process.env["NODE_OPTIONS"];
       else process.env["NODE_OPTIONS"] = before;
@@ -84,7 +80,7 @@ describe("the prover", function () {
     const guard = new URL("../../../bin/guard.js", import.meta.url);
     process.execArgv.push("--import", guard.href);
     try {
-      await assert.doesNotReject(prepareProvingKey({ folder }));
+      await assert.doesNotReject(prepareKey({ name: "joinsplit" }));
     } finally {
       process.execArgv.splice(-2);
     }
@@ -92,33 +88,8 @@ describe("the prover", function () {
 
   it("refuses a verification key that it does not know", async () => {
     const verificationKey = "00".repeat(32);
-    await assert.rejects(prove(aJoinSplit(), { folder, verificationKey }), { code: "KEY_UNKNOWN" });
-  });
-
-  it("refuses a folder that is a file", async () => {
-    const file = join(scratch, "file");
-    writeFileSync(file, "");
-    await assert.rejects(prepareProvingKey({ folder: file }), { code: "KEY_FOLDER_UNUSABLE" });
-  });
-
-  it("uses files only with the hashes of the manifest", async () => {
-    const bytes = new TextEncoder().encode("a key from a ceremony");
-    const hash = createHash("sha256").update(bytes).digest("hex");
-    const entry = { ...development, isDevelopment: false, provingKey: hash, witness: hash };
-    const paths = pathsOf(entry, scratch);
-    await assert.rejects(openProvingFiles({ ...place, entry }), { code: "PROVING_KEY_MISSING" });
-    for (const path of Object.values(paths)) writeFileSync(path, bytes);
-    const files = await openProvingFiles({ ...place, entry });
-    assert.deepEqual(Uint8Array.from(files.provingKey), bytes);
-    writeFileSync(paths.provingKey, "something else");
-    await assert.rejects(openProvingFiles({ ...place, entry }), { code: "PROVING_KEY_MISSING" });
-  });
-
-  it("makes no key of other sources than the manifest names", async () => {
-    const entry = { ...development, sources: "00".repeat(32), provingKey: "11".repeat(32) };
-    await assert.rejects(openProvingFiles({ ...place, entry }), {
-      code: "KEYS_DIFFER",
-      facts: { what: "sources" },
+    await assert.rejects(prove(aJoinSplit(), { settings, verificationKey }), {
+      code: "KEY_UNKNOWN",
     });
   });
 });

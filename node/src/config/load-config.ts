@@ -101,6 +101,7 @@ function layersOf(sources: ConfigSources, mistakes: Mistake[]): readonly Layer[]
 /** Ours, but not settings: the Hardhat project reads `KEY` and `URL`, the tests the last three. */
 const otherVariables: ReadonlySet<string> = new Set([
   etcdPasswordVariable,
+  ...["PROVER", "PROVER_THREADS", "PROVING_KEY"].map((name) => `PYRALOG_${name}`),
   ...["HOME", "KEY", "URL", "LONG", "SEED", "VECTORS"].map((name) => `PYRALOG_${name}`),
 ]);
 

@@ -2,8 +2,7 @@
  * Many multiples of a group's generator. Each is a sum of 32 entries of a table, one for each byte
  * of the number, which is far cheaper than doubling and adding for each.
  */
-import type { Curve } from "ffjavascript";
-import { WasmGroup } from "./wasm-group.ts";
+import { WasmGroup, type WasmCurve } from "./wasm-group.ts";
 
 const scalarBytes = 32;
 const digits = 256;
@@ -17,7 +16,7 @@ export class FixedBase {
   readonly #results: number;
 
   /** The curve must have been made for one thread, and is used for nothing else. */
-  constructor(curve: Curve, group: "G1" | "G2") {
+  constructor(curve: WasmCurve, group: "G1" | "G2") {
     const own = new WasmGroup(curve, group);
     this.#group = own;
     this.#table = own.allocate(scalarBytes * digits * own.affineBytes);

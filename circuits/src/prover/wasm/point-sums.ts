@@ -3,16 +3,15 @@
  * the numbers' digits, points with the same digit are added up first; half the additions that
  * ffjavascript needs for it are enough, since pairs are added together (`pair-adder.ts`).
  */
-import type { Curve } from "ffjavascript";
 import { pairBytes } from "./pair-adder.ts";
 import { signedDigits } from "./signed-digits.ts";
-import { WasmGroup } from "./wasm-group.ts";
+import { WasmGroup, type WasmCurve } from "./wasm-group.ts";
 
 const numberBytes = 32;
 
 /** The curve has pair adders, runs in one thread, and is used by nobody else meanwhile. */
 export function sumOfProducts(
-  curve: Curve,
+  curve: WasmCurve,
   of: { readonly group: "G1" | "G2"; readonly points: Uint8Array; readonly numbers: Uint8Array },
 ): Uint8Array {
   const sum = new PointSum(new WasmGroup(curve, of.group));

@@ -2,17 +2,24 @@
 import type { Curve } from "ffjavascript";
 import { defined } from "@pyralog/chain/base";
 
+/** What a worker thread needs of a curve; it cannot import ffjavascript. */
+export interface WasmCurve {
+  readonly tm: Omit<Curve["tm"], "code">;
+  readonly G1: { readonly gAffine: Uint8Array };
+  readonly G2: { readonly gAffine: Uint8Array };
+}
+
 const pageBytes = 65_536;
 
 export class WasmGroup {
   /** Of a point in memory: with two coordinates, or with a third that saves divisions. */
   readonly affineBytes: number;
   readonly projectiveBytes: number;
-  readonly #thread: Curve["tm"];
+  readonly #thread: WasmCurve["tm"];
   readonly #prefix: string;
 
   /** The curve must have been made for one thread. */
-  constructor(curve: Curve, group: "G1" | "G2") {
+  constructor(curve: WasmCurve, group: "G1" | "G2") {
     this.affineBytes = curve[group].gAffine.length;
     this.projectiveBytes = (this.affineBytes / 2) * 3;
     this.#thread = curve.tm;
