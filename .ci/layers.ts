@@ -22,7 +22,7 @@ export const layers: readonly (readonly string[])[] = [
   ["governance/staking"],
   ["governance/slashing", "governance/distribution", "governance/mint", "governance/membership"],
   ["governance/evidence", "governance/gov", "circuits/notes", "circuits/curve"],
-  ["circuits/accounts", "circuits/verification-key"],
+  ["circuits/accounts", "circuits/commitments", "circuits/verification-key"],
   ["circuits/verifier", "circuits/prover", "circuits/ceremony"],
   ["circuits/proof-keys"],
   ["circuits/shielded", "circuits/rollup", "contracts"],
@@ -86,6 +86,7 @@ export const never: readonly (readonly [string, string])[] = [
 export const pure: readonly string[] = [
   "chain/src/",
   "circuits/src/accounts/",
+  "circuits/src/commitments/",
   "circuits/src/key-wires/",
   "circuits/src/notes/",
   "circuits/src/proof-keys/",

@@ -18,7 +18,7 @@ export class Calculator {
     try {
       for (const [name, value] of Object.entries(inputs)) {
         const [high, low] = hashOf(name);
-        for (const [index, element] of [value].flat(2).entries()) {
+        for (const [index, element] of [value].flat(3).entries()) {
           write(exports, BigInt(String(element)));
           call(exports, "setInputSignal", high, low, index);
         }
