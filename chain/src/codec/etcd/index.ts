@@ -13,4 +13,5 @@ export * from "./kv.ts";
 export * from "./lease.ts";
 export * from "./maintenance.ts";
 export * from "./partitions.ts";
+export * from "./replication.ts";
 export * from "./watch.ts";

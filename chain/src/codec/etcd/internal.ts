@@ -164,7 +164,11 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   skipBlocks: optional(10012, skipBlocksRequestWire),
   resolveInDoubt: optional(10013, resolveRequestWire),
   setIdentity: optional(10014, message("pyralog.cluster.SetIdentity", { secretKey: bytes(1) })),
+  /** A command for the replicated prefixes, which the node encodes. */
+  replicaCommand: bytes(10015),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */
   decidedAt: safeUint64(10020),
+  /** The proposer's wall clock, in a cluster that has replicated prefixes; otherwise zero. */
+  proposedAtMs: safeUint64(10021),
 });
 export type InternalRaftRequest = MessageValue<typeof internalRaftRequestWire>;
