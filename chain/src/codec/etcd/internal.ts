@@ -163,7 +163,10 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   changeGrant: optional(10011, changeGrantWire),
   skipBlocks: optional(10012, skipBlocksRequestWire),
   resolveInDoubt: optional(10013, resolveRequestWire),
-  setIdentity: optional(10014, message("pyralog.cluster.SetIdentity", { secretKey: bytes(1) })),
+  setIdentity: optional(
+    10014,
+    message("pyralog.cluster.SetIdentity", { secretKey: bytes(1), seed: string(2) }),
+  ),
   /** A command for the replicated prefixes, which the node encodes. */
   replicaCommand: bytes(10015),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */

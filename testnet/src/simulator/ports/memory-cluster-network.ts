@@ -80,7 +80,9 @@ export class MemoryClusterNetwork {
   }
 
   #open(from: Member, cluster: ClusterId): ClusterStream {
-    const members = [...this.#members].filter((one) => one.self.id === cluster && one.handler);
+    const members = [...this.#members].filter(
+      (one) => one.self.id === cluster && one.handler !== undefined,
+    );
     const to = members[this.#opened++ % members.length];
     if (to === undefined || !this.#members.has(from) || this.#isCut(from.self.id, cluster)) {
       throw new LinkError({ code: "CLUSTER_UNREACHABLE", facts: { cluster } });
@@ -111,7 +113,7 @@ class Pipe {
   #arrived = 0;
   #bytes = 0;
   #isEnded = false;
-  #waiting: (() => void)[] = [];
+  readonly #waiting: (() => void)[] = [];
 
   constructor(later: (run: () => void) => void) {
     this.#later = later;
