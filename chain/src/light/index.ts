@@ -1,9 +1,20 @@
 /**
- * Light verification: whether a header follows from one that is trusted, by its commit alone. It is
- * pure; time, the trusting period and the trust level are passed in, and where headers come from is
- * the caller's business.
+ * The light client: verifies headers from one trusted hash, without executing blocks. It is pure.
+ * The clock and the cryptography are passed in, and its RPC requests are yielded to a driver.
  */
+export { LightClient, type LightOptions } from "./light-client.ts";
 export { LightError, type LightErrorCode } from "./light-error.ts";
+export {
+  fetchFrom,
+  fetchLightBlock,
+  fetchValidators,
+  type LightAnswer,
+  type LightBlock,
+  type LightRequest,
+  type LightWork,
+  type RpcCall,
+} from "./provider.ts";
+export { trustFromText, trustingPeriodFromText, type Trust } from "./trust.ts";
 export {
   trustLevelDefault,
   verifyAdjacent,

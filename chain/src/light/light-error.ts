@@ -14,6 +14,13 @@ import { ChainError, type Facts } from "#base";
  * - `TRUST_INSUFFICIENT`: too little of the trusted power signed: trust a header in between first.
  * - `COMMIT_INVALID`: the new validators did not decide the block.
  * - `LAST_BLOCK_ID`: the trusted header does not name the earlier one.
+ * - `TRUST_HASH`: the server's header at the trusted height has another hash.
+ * - `HEIGHT_TOO_OLD`: the height is too far below the trusted one to follow the hash chain.
+ * - `SERVER_UNAVAILABLE`: the server does not answer, or lacks the height.
+ * - `ANSWER_INVALID`: the server's answer is malformed, or is not what was requested.
+ * - `WITNESS_INVALID`: a witness has another header, which does not verify.
+ * - `WITNESS_CONFLICT`: a witness has another header, and both verify: the chain has forked.
+ * - `WITNESS_UNAVAILABLE`: there are witnesses, and none of them has the height.
  */
 export type LightErrorCode =
   | "TRUST_LEVEL"
@@ -27,7 +34,14 @@ export type LightErrorCode =
   | "NEXT_VALIDATORS"
   | "TRUST_INSUFFICIENT"
   | "COMMIT_INVALID"
-  | "LAST_BLOCK_ID";
+  | "LAST_BLOCK_ID"
+  | "TRUST_HASH"
+  | "HEIGHT_TOO_OLD"
+  | "SERVER_UNAVAILABLE"
+  | "ANSWER_INVALID"
+  | "WITNESS_INVALID"
+  | "WITNESS_CONFLICT"
+  | "WITNESS_UNAVAILABLE";
 
 export class LightError extends ChainError<LightErrorCode> {}
 

@@ -93,9 +93,26 @@ export function verifyNonAdjacent(verification: Verification): Result<void, Ligh
   return verifyDecided(verification);
 }
 
-function verifyDecided({ trusted, untrusted, crypto }: Verification): Result<void, LightError> {
+/** The header is known by its hash: checks that the commit and the validators are its own. */
+export function verifyKnown(
+  block: Verification["untrusted"],
+  crypto: SignatureVerifier,
+): Result<void, LightError> {
+  const { header, validators } = block;
+  const misfit = signedHeaderFault(block, header.chainId);
+  if (misfit !== undefined) return refused(misfit);
+  if (!equalBytes(header.validatorsHash, hashValidatorSet(validators))) {
+    return refused(lightError("VALIDATORS_HASH", { height: header.height }));
+  }
+  return verifyDecided({ untrusted: block, crypto });
+}
+
+function verifyDecided({
+  untrusted,
+  crypto,
+}: Pick<Verification, "untrusted" | "crypto">): Result<void, LightError> {
   const { commit, header, validators } = untrusted;
-  const { chainId } = trusted.header;
+  const { chainId } = header;
   const { blockId } = commit;
   const decided = verifyCommitLight({
     chainId,

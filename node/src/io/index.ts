@@ -10,6 +10,8 @@ export {
 export { createLog, type LogOptions, type Logs } from "./create-log.ts";
 export { createProofChecker } from "./create-proof-checker.ts";
 export { FrameError, FrameReader, SendQueue } from "./frames.ts";
+export { callRpc } from "./light/call-rpc.ts";
+export { openLightClient, runLight } from "./light/open-light-client.ts";
 export { LinkControl, type LinkConditions } from "./link-control.ts";
 export { loadCrypto, type LoadedCrypto } from "./load-crypto.ts";
 export { freeBytesUnder } from "./free-bytes-under.ts";
