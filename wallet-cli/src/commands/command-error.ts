@@ -16,6 +16,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `PROOF_FAILED`: there is no proof for a private transfer, so it was not sent.
  * - `POOL_CLOSED`: the chain has no shielded pool yet.
  * - `RECEIPT_FALSE`: the chain holds no payment as the receipt tells it.
+ * - `RECORD_PROOF_FALSE`: a record's proof does not match a commitment on the chain.
  * - `CALL_FAILED`: a contract would not do what it is asked, so nothing was sent.
  * - `CONTRACT_UNKNOWN`: there is no contract at the address.
  * - `ACCOUNT_UNKNOWN`: the chain has no such account, so it cannot pay.
@@ -36,6 +37,7 @@ export type CommandErrorCode =
   | "PROOF_FAILED"
   | "POOL_CLOSED"
   | "RECEIPT_FALSE"
+  | "RECORD_PROOF_FALSE"
   | "CALL_FAILED"
   | "CONTRACT_UNKNOWN"
   | "ACCOUNT_UNKNOWN";

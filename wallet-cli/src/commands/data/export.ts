@@ -66,7 +66,8 @@ function answerExported(
   else output.answer({ json: { records, leased, revision: String(revision), file, format }, text });
 }
 
-function revisionFrom({ revision }: Export): bigint {
+/** 0 stands for the current one. */
+export function revisionFrom({ revision }: Pick<Export, "revision">): bigint {
   if (revision === undefined || /^[1-9]\d{0,17}$/.test(revision)) return BigInt(revision ?? 0);
   throw usage(`--revision ${revision.slice(0, 40)} is no revision; write a number such as 42`);
 }

@@ -64,7 +64,8 @@ function pairFrom(text: string, place: string): Pair {
   return pair;
 }
 
-function bytesAt(
+/** The text of the field `name`, or the bytes of `nameBase64`. */
+export function bytesAt(
   fields: Fields,
   at: { readonly name: string; readonly place: string },
 ): Uint8Array {

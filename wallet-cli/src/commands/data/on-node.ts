@@ -15,6 +15,8 @@ export interface DataPlace {
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
   readonly user?: string | undefined;
+  /** Of `user`; otherwise read from `--password-file`, or asked for. */
+  readonly password?: string | undefined;
 }
 
 /** For work that outlives one connection. */
@@ -39,7 +41,10 @@ export async function onNode<Value>(
   const addresses = written.split(",").map((text) => addressFrom(text, place));
   const { user: name } = place;
   // Asked for first: a server closes a connection that stays idle while the user types.
-  const user = name === undefined ? undefined : { name, password: await passwordOf(context, name) };
+  const user =
+    name === undefined
+      ? undefined
+      : { name, password: place.password ?? (await passwordOf(context, name)) };
   const connection = {
     node: await connect(addresses, place),
     async reconnect(): Promise<void> {
