@@ -56,7 +56,9 @@ function flagsOf(command: Command): string {
   const help = command.createHelp();
   const meaning = (option: Option): string =>
     prose(help.optionDescription(option)) + (option.mandatory ? " (required)" : "");
-  const rows = command.options.map((option) => [code(option.flags), meaning(option)]);
+  const rows = command.options
+    .filter(({ hidden }) => !hidden)
+    .map((option) => [code(option.flags), meaning(option)]);
   return rows.length === 0 ? "" : table(["flag", "meaning"], rows);
 }
 

@@ -1,7 +1,7 @@
 /** `pyralogd`: reads the arguments, picks the verb, and prints its one answer or its one error. */
-import { Command, Option } from "commander";
+import { Command } from "commander";
 import * as verbs from "#commands";
-import { ConfigError, lineFromMistake, resolveHome, settingKey, settingsListed } from "#config";
+import { ConfigError, lineFromMistake, resolveHome } from "#config";
 
 interface HomeOption {
   readonly home?: string;
@@ -13,29 +13,23 @@ const program = new Command("pyralogd")
   .version(verbs.programVersion(), "-V, --version")
   .configureHelp({ showGlobalOptions: true });
 
-program
+const shell = { home, print };
+
+const init = program
   .command("init [moniker]")
   .description("create a node's home: settings, keys and a genesis file")
   .option("--chain-id <id>", "start a new chain with this node as its only validator")
   .option("--genesis <file>", "join the chain of this genesis file")
-  .action(async (moniker: string | undefined, own: { chainId?: string; genesis?: string }) => {
-    print(await verbs.init({ home: home(), moniker: moniker ?? "node", ...own }));
-  });
+  .option("--json", "print one JSON object");
+const initSettings = verbs.settingFlags(init);
+init.action(async (moniker: string | undefined, own: verbs.InitOptions) => {
+  const settings = initSettings();
+  print(await verbs.init({ ...own, home: home(), moniker: moniker ?? "node", settings }));
+});
 
 const start = program.command("start").description("run the node until SIGTERM or Ctrl-C");
-const settings = settingsListed().map(({ place, setting }) => {
-  const key = settingKey(place, setting.name);
-  const option = new Option(`--${key} <value>`, setting.about);
-  start.addOption(option);
-  return { key, name: option.attributeName() };
-});
-start.action(async (values: Readonly<Record<string, string>>) => {
-  const flags = settings.flatMap(({ key, name }) => {
-    const value = values[name];
-    return value === undefined ? [] : [[key, value] as const];
-  });
-  await verbs.start({ home: home(), flags: Object.fromEntries(flags) });
-});
+const startSettings = verbs.settingFlags(start, { isListed: true });
+start.action(() => verbs.start({ home: home(), flags: startSettings() }));
 
 program
   .command("status")
@@ -71,16 +65,18 @@ agent
   .description("add the keys of another agent_key.json as retired keys")
   .action(async (file: string) => print(await verbs.importAgent({ home: home(), file })));
 
-program
-  .command("config")
-  .description("check the settings")
+verbs.defineKeys(program.command("keys").description("encrypt the node's keys at rest"), shell);
+
+const config = program.command("config").description("check and change the settings");
+verbs.defineConfigChanges(config, shell);
+config
   .command("validate")
   .description("report every mistake in settings, keys and genesis")
   .action(async () => print(await verbs.validateConfig(home())));
 
-program
-  .command("genesis")
-  .description("check genesis files")
+const genesis = program.command("genesis").description("build and check genesis files");
+verbs.defineGenesisChanges(genesis, shell);
+genesis
   .command("validate [file]")
   .description("validate a genesis file (default: the home's)")
   .action(async (file: string | undefined) => {

@@ -9,6 +9,7 @@ export { Bech32Error, bech32FromBytes, bytesFromBech32, type Bech32ErrorCode } f
 export type { SignedMessage } from "./zip215.ts";
 export type { Crypto, SignedDigest } from "./crypto.ts";
 export { CryptoError, type CryptoErrorCode } from "./crypto-error.ts";
+export { genesisSigner } from "./genesis-signer.ts";
 export { DigestArea, keccak256, ripemd160, sha256, sha256Text, sha512 } from "./hash.ts";
 export { createNativeCipher, createNativeCrypto, type Cipher } from "./native.ts";
 export { sealBytes, type Sealer } from "./sealer.ts";

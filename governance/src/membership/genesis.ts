@@ -1,14 +1,14 @@
 /** membership in the genesis document. Who validates from the beginning is admitted. */
-import { base64FromBytes, emptyBytes, type Work } from "@pyralog/chain/base";
+import { base64FromBytes, defined, emptyBytes, type Work } from "@pyralog/chain/base";
 import {
   exportList,
   type GenesisContext,
   type GenesisNode,
   type QueryContext,
 } from "@pyralog/chain/execution";
-import type { JsonObject } from "@pyralog/chain/types";
+import type { Address, JsonObject } from "@pyralog/chain/types";
 import type { StakingKeeper } from "../staking/index.ts";
-import { readParams, statusName, writeCluster, writeParams } from "./registry.ts";
+import { readCluster, readParams, statusName, writeCluster, writeParams } from "./registry.ts";
 import { clustersPrefix } from "./state-keys.ts";
 import { admission, clusterStatus, clusterWire, type Cluster } from "./wire.ts";
 
@@ -33,6 +33,12 @@ function admitAll(context: GenesisContext, staking: StakingKeeper): void {
     const cluster = { ...clusterWire.empty(), name, status };
     writeCluster(context, { operator, cluster });
   }
+}
+
+/** For a cluster that a gentx has registered. */
+export function admitFounder(context: GenesisContext, operator: Address): void {
+  const known = defined(readCluster(context.store, operator), "a gentx registers its cluster");
+  writeCluster(context, { operator, cluster: { ...known, status: clusterStatus.admitted } });
 }
 
 function addCluster(context: GenesisContext, node: GenesisNode): void {

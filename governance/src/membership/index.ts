@@ -10,6 +10,7 @@ import { membershipMessages } from "./handler.ts";
 import { membershipQueries } from "./queries.ts";
 
 export * as membershipWires from "./wire.ts";
+export { admitFounder } from "./genesis.ts";
 export { clusterKeeper, isAdmitted } from "./registry.ts";
 
 /** Clusters have agents from version 2 on, and cannot name one another's from version 3 on. */

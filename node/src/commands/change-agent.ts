@@ -2,10 +2,13 @@
 import { equalBytes } from "@pyralog/chain/base";
 import {
   CommandError,
-  ConfigError,
   createAgentKey,
   homePaths,
+  isKeyFileEncrypted,
   loadAgentKey,
+  loadConfig,
+  loadKeyPassword,
+  orThrow,
   replaceAgentKey,
   requireNodeHome,
   type AgentKey,
@@ -41,7 +44,7 @@ export function rotateAgent({ home, keepAccount }: RotateOptions): string {
 /** Adds the keys of another agent key file as retired ones. @throws as `rotateAgent` does */
 export function importAgent(options: { readonly home: string; readonly file: string }): string {
   const key = keyOfHome(options.home);
-  const { retired, ...other } = keyIn(options.file);
+  const { retired, ...other } = orThrow(loadAgentKey(options.file, passwordFileOf(options.home)));
   const isNew = ({ encryption }: AgentKeys): boolean =>
     ![key, ...key.retired].some((known) =>
       equalBytes(known.encryption.publicKey, encryption.publicKey),
@@ -54,18 +57,20 @@ export function importAgent(options: { readonly home: string; readonly file: str
 
 function keyOfHome(home: string): AgentKey {
   requireNodeHome(home);
-  return keyIn(homePaths(home).agentKey);
+  return orThrow(loadAgentKey(homePaths(home).agentKey, passwordFileOf(home)));
 }
 
-function keyIn(file: string): AgentKey {
-  const key = loadAgentKey(file);
-  if (key.kind === "refused") throw new ConfigError([key.error]);
-  return key.value;
+function passwordFileOf(home: string): string {
+  return loadConfig({ home, environment: process.env }).general.keyPasswordFile;
 }
 
+/** An encrypted file stays encrypted. */
 function save(home: string, key: AgentKey): void {
   const path = homePaths(home).agentKey;
-  if (key.retired.length <= retiredMax) return replaceAgentKey(path, key);
+  const lock = isKeyFileEncrypted(path)
+    ? { password: orThrow(loadKeyPassword(path, passwordFileOf(home))) }
+    : {};
+  if (key.retired.length <= retiredMax) return replaceAgentKey(path, { ...key, ...lock });
   throw new CommandError({
     code: "AGENT_KEYS_TOO_MANY",
     message:

@@ -25,6 +25,12 @@ export type {
 };
 
 export { programVersion } from "#config";
+export {
+  defineConfigChanges,
+  defineGenesisChanges,
+  defineKeys,
+  settingFlags,
+} from "./define-operations.ts";
 
 export async function start(options: StartOptions): Promise<void> {
   const verb = await import("#runtime");

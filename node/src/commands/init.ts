@@ -1,18 +1,24 @@
 /** Makes the home of a node: of a new chain with this one validator, or of a chain to join. */
 import { dirname, join } from "node:path";
-import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
-import { genesisAppState, genesisConsensusParams } from "#validator/app";
+import { hexFromBytes } from "@pyralog/chain/base";
+import { GenesisNode } from "@pyralog/chain/execution";
 import {
   CommandError,
-  ConfigError,
   createHome,
   createNodeKey,
   createValidatorKey,
+  homePaths,
   jsonFromUpgrades,
   loadUpgrades,
-  type ValidatorKey,
+  orThrow,
+  overridesFromTexts,
+  replaceFile,
+  saveSettings,
+  type SettingTexts,
 } from "#config";
 import { problemInGenesis, readGenesisFile } from "./genesis-file.ts";
+import { foundChain, type FoundedChain } from "./genesis/founder.ts";
+import { peersWith } from "./peers-with.ts";
 
 export interface InitOptions {
   readonly home: string;
@@ -21,75 +27,63 @@ export interface InitOptions {
   readonly chainId?: string;
   /** The path of a genesis file to take over, with the upgrades.json beside it. */
   readonly genesis?: string;
+  /** Written into the home's TOML files. */
+  readonly settings?: SettingTexts;
+  readonly json?: boolean;
 }
 
 const chainIdDefault = "pyralog-1";
-const power = "100";
-const decimals = 18;
-const gasPriceMin = 1_000_000_000n;
 
-/** @throws ConfigError `HOME_TAKEN`, CommandError; nothing is written then. */
+/** @throws ConfigError, CommandError; nothing is written then. */
 export async function init(options: InitOptions): Promise<string> {
-  const { home, moniker } = options;
-  const nodeKey = createNodeKey();
-  const validatorKey = createValidatorKey();
-  const genesis = genesisOf(options, validatorKey);
-  const upgrades = upgradesBeside(options.genesis);
-  await createHome({ home, nodeKey, validatorKey, genesis, upgrades, settings: { moniker } });
+  const { home, moniker, genesis: file, chainId = chainIdDefault } = options;
+  const settings = overridesFromTexts(home, { moniker, ...options.settings });
+  const [nodeKey, validatorKey] = [createNodeKey(), createValidatorKey()];
+  const name = String(settings["moniker"]);
+  const founded = file === undefined ? foundChain({ chainId, name, key: validatorKey }) : undefined;
+  const genesis = founded?.genesis ?? readGenesisFile(file ?? "", `--genesis ${file}`);
+  const problem = problemInGenesis(genesis);
+  if (problem !== undefined) {
+    const where = file === undefined ? "--chain-id" : `--genesis ${file}`;
+    throw new CommandError({ code: "GENESIS_UNUSABLE", message: `${where}: ${problem}` });
+  }
+  const upgrades = upgradesBeside(file);
+  await createHome({ home, nodeKey, validatorKey, genesis, upgrades, settings });
+  saveSettings(home, { "p2p.persistent_peers": peersWith(home, genesisPeers(genesis)).join(",") });
+  const founder = founded === undefined ? undefined : saveFounder(home, founded);
+  const validator = hexFromBytes(validatorKey.address).toUpperCase();
+  if (options.json === true) {
+    return JSON.stringify({ home, nodeId: nodeKey.peerId, validator, founder });
+  }
   return [
     `home        ${home}`,
     `node id     ${nodeKey.peerId}`,
-    `validator   ${hexFromBytes(validatorKey.address).toUpperCase()}`,
+    `validator   ${validator}`,
+    ...(founder === undefined
+      ? []
+      : [
+          `founder     ${founder.address} owns the coins and the stake`,
+          `its key:    pyralog keys import founder --private-key < ${founder.keyFile}`,
+        ]),
     `start it:   pyralogd start --home ${home}`,
   ].join("\n");
 }
 
-function genesisOf(options: InitOptions, key: ValidatorKey): string {
-  const { genesis, chainId = chainIdDefault } = options;
-  const text =
-    genesis === undefined
-      ? newGenesis(chainId, key)
-      : readGenesisFile(genesis, `--genesis ${genesis}`);
-  const problem = problemInGenesis(text);
-  if (problem === undefined) return text;
-  const where = genesis === undefined ? "--chain-id" : `--genesis ${genesis}`;
-  throw new CommandError({ code: "GENESIS_UNUSABLE", message: `${where}: ${problem}` });
+/** The addresses that the genesis validators gave in their gentxs. */
+export function genesisPeers(genesis: string): readonly string[] {
+  const genutil = GenesisNode.parse(genesis).at("app_state").at("genutil");
+  return Array.from(genutil.at("gen_txs").items(), (genTx) => genTx.at("peer").text());
 }
 
-/** Nothing where the chain has none. @throws ConfigError */
+function saveFounder(home: string, founded: FoundedChain): { address: string; keyFile: string } {
+  const keyFile = homePaths(home).founderKey;
+  replaceFile(keyFile, { text: `${founded.secretKey}\n`, mode: 0o600 });
+  return { address: founded.address, keyFile };
+}
+
+/** Undefined if the chain has none. @throws ConfigError */
 function upgradesBeside(genesis: string | undefined): string | undefined {
   if (genesis === undefined) return undefined;
-  const upgrades = loadUpgrades(join(dirname(genesis), "upgrades.json"));
-  if (upgrades.kind === "refused") throw new ConfigError([upgrades.error]);
-  return upgrades.value.length === 0 ? undefined : jsonFromUpgrades(upgrades.value);
-}
-
-/** Without accounts: they are added to the file before the chain begins. */
-function newGenesis(chainId: string, key: ValidatorKey): string {
-  const document = {
-    genesis_time: new Date().toISOString(),
-    chain_id: chainId,
-    initial_height: "1",
-    consensus_params: genesisConsensusParams(),
-    validators: [
-      {
-        address: hexFromBytes(key.address).toUpperCase(),
-        pub_key: { type: "tendermint/PubKeyEd25519", value: base64FromBytes(key.publicKey) },
-        power,
-        name: "",
-      },
-    ],
-    app_hash: "",
-    app_state: genesisAppState({
-      prefix: "pyr",
-      denom: "apyr",
-      decimals,
-      dev: false,
-      gasPriceMin,
-      powerReduction: 10n ** BigInt(decimals),
-      accounts: [],
-      validators: [],
-    }),
-  };
-  return `${JSON.stringify(document, undefined, 2)}\n`;
+  const upgrades = orThrow(loadUpgrades(join(dirname(genesis), "upgrades.json")));
+  return upgrades.length === 0 ? undefined : jsonFromUpgrades(upgrades);
 }

@@ -1,10 +1,9 @@
 import { existsSync } from "node:fs";
-import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
 import {
-  ConfigError,
   createAgentKey,
   homePaths,
-  loadAgentKey,
+  loadAgentText,
+  orThrow,
   requireNodeHome,
   saveAgentKey,
 } from "#config";
@@ -17,8 +16,5 @@ export function showAgent(home: string): string {
   requireNodeHome(home);
   const path = homePaths(home).agentKey;
   if (!existsSync(path)) saveAgentKey(path, createAgentKey());
-  const key = loadAgentKey(path);
-  if (key.kind === "refused") throw new ConfigError([key.error]);
-  const { account, encryption } = key.value;
-  return `0x${hexFromBytes(account.address)} ${base64FromBytes(encryption.publicKey)}`;
+  return orThrow(loadAgentText(path));
 }

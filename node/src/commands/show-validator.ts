@@ -1,7 +1,7 @@
 import {
-  ConfigError,
   homePaths,
-  loadValidatorKey,
+  loadValidatorPublicKey,
+  orThrow,
   requireNodeHome,
   validatorPublicKeyJson,
 } from "#config";
@@ -9,7 +9,6 @@ import {
 /** The public key that a genesis file holds for this validator, as JSON. */
 export function showValidator(home: string): string {
   requireNodeHome(home);
-  const key = loadValidatorKey(homePaths(home).validatorKey);
-  if (key.kind === "refused") throw new ConfigError([key.error]);
-  return JSON.stringify(validatorPublicKeyJson(key.value));
+  const publicKey = orThrow(loadValidatorPublicKey(homePaths(home).validatorKey));
+  return JSON.stringify(validatorPublicKeyJson({ publicKey }));
 }

@@ -3,8 +3,7 @@
  * for it. All members of a cluster have the same file, since any of them may have to answer.
  */
 import { createECDH, createPrivateKey, createPublicKey, randomBytes } from "node:crypto";
-import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
+import { writeFileSync } from "node:fs";
 import {
   base64FromBytes,
   bytesFromBase64,
@@ -13,13 +12,16 @@ import {
   compareBytes,
   concatBytes,
   equalBytes,
+  hexFromBytes,
   ok,
   refused,
   type Result,
 } from "@pyralog/chain/base";
 import { secp256k1Address } from "@pyralog/chain/crypto";
 import type { Mistake } from "./config-error.ts";
+import { encryptKeyFile, isEncrypted, unlockKeyFile } from "./key-encryption.ts";
 import { isRecord, isText, jsonText, loadKeyFile, type JsonRecord } from "./key-file.ts";
+import { replaceFile } from "./replace-file.ts";
 
 interface KeyPair {
   readonly secretKey: Uint8Array;
@@ -86,20 +88,33 @@ function keysJson({ account, encryption }: AgentKeys): JsonRecord {
   };
 }
 
+/** The file's text, encrypted if there is a password. */
+export function agentKeyFile(key: AgentKey, password: string | undefined): string {
+  const plain = jsonFromAgentKey(key);
+  const open = { agent: textFromAgent(key) };
+  return password === undefined ? plain : encryptKeyFile({ plain, open, password });
+}
+
+function textFromAgent({ account, encryption }: AgentKeys): string {
+  return `0x${hexFromBytes(account.address)} ${base64FromBytes(encryption.publicKey)}`;
+}
+
+/** The agent's address and public key, as `pyralog cluster agent` takes them. Needs no password. */
+export function loadAgentText(path: string): Result<string, Mistake> {
+  const json = loadKeyFile(path);
+  const text = json.kind === "ok" && isEncrypted(json.value) ? json.value["agent"] : undefined;
+  if (isText(text)) return ok(text);
+  const key = loadAgentKey(path);
+  return key.kind === "refused" ? key : ok(textFromAgent(key.value));
+}
+
 /** Atomically: a crash leaves the old file or the new one. */
-export function replaceAgentKey(path: string, key: AgentKey): void {
-  const unfinished = `${path}.new`;
-  rmSync(unfinished, { force: true });
-  saveAgentKey(unfinished, key);
-  renameSync(unfinished, path);
-  // Windows cannot open a directory.
-  if (process.platform === "win32") return;
-  const directory = openSync(dirname(path), "r");
-  try {
-    fsyncSync(directory);
-  } finally {
-    closeSync(directory);
-  }
+export function replaceAgentKey(
+  path: string,
+  key: AgentKey & { readonly password?: string },
+): void {
+  const { password, ...keys } = key;
+  replaceFile(path, { text: agentKeyFile(keys, password), mode: 0o600 });
 }
 
 /** Into a home that has none: it is never written over. */
@@ -112,8 +127,9 @@ function secretJson(type: string, { secretKey, publicKey }: KeyPair): JsonRecord
   return { type, value: base64FromBytes(concatBytes([secretKey, publicKey])) };
 }
 
-export function loadAgentKey(path: string): Result<AgentKey, Mistake> {
-  const json = loadKeyFile(path);
+/** An encrypted file takes the password in `passwordFile`, else the systemd credential. */
+export function loadAgentKey(path: string, passwordFile = ""): Result<AgentKey, Mistake> {
+  const json = unlockKeyFile(path, passwordFile);
   if (json.kind === "refused") return json;
   const current = keysFromJson(json.value);
   if (current.kind === "refused") return refused(notAKey(path, { name: current.error }));

@@ -21,6 +21,11 @@ import { ChainError } from "@pyralog/chain/base";
  * - `BACKUP_UNUSABLE`: the file holds no cluster's data, or not all of it.
  * - `EPOCH_INVALID`: ids have no such epoch.
  * - `AGENT_KEYS_TOO_MANY`: the agent key file holds as many retired keys as it may.
+ * - `ARGUMENT_INVALID`: an argument or a flag has a value that it cannot have.
+ * - `GENTX_INVALID`: a gentx is malformed, is not signed by its operator, or fails.
+ * - `CHAIN_STARTED`: the genesis of a node that has started cannot change.
+ * - `WALLET_REFUSED`: `pyralog`, run for the operator's key, failed.
+ * - `JOIN_REFUSED`: the node at the RPC URL did not prove the trusted chain.
  * - `DATA_PRESENT`: the home holds data that would be lost.
  */
 export type CommandErrorCode =
@@ -44,6 +49,11 @@ export type CommandErrorCode =
   | "BACKUP_UNUSABLE"
   | "EPOCH_INVALID"
   | "AGENT_KEYS_TOO_MANY"
+  | "ARGUMENT_INVALID"
+  | "GENTX_INVALID"
+  | "CHAIN_STARTED"
+  | "WALLET_REFUSED"
+  | "JOIN_REFUSED"
   | "DATA_PRESENT";
 
 /** What a verb could not do; its message is one line for the operator. */

@@ -1,4 +1,4 @@
-import { ChainError } from "@pyralog/chain/base";
+import { ChainError, type Result } from "@pyralog/chain/base";
 
 /**
  * - `FILE_MISSING`: a file that the node needs is not there.
@@ -7,6 +7,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `VALUE_INVALID`: a setting has a value that it cannot have.
  * - `VALUES_CONFLICT`: two settings contradict each other.
  * - `KEY_FILE_INVALID`: a key file does not hold the key that it should.
+ * - `KEY_LOCKED`: a key file is encrypted, and its password is missing or wrong.
  * - `GENESIS_INVALID`: the genesis file does not describe a chain that this node can run.
  * - `HOME_OF_NETWORK`: the home belongs to a network of nodes, not to one node.
  * - `HOME_TAKEN`: the home already holds what would be created there.
@@ -18,6 +19,7 @@ export type ConfigErrorCode =
   | "VALUE_INVALID"
   | "VALUES_CONFLICT"
   | "KEY_FILE_INVALID"
+  | "KEY_LOCKED"
   | "GENESIS_INVALID"
   | "HOME_OF_NETWORK"
   | "HOME_TAKEN";
@@ -68,4 +70,10 @@ export function lineFromMistake(mistake: Mistake): string {
 export function refuseMistakes(mistakes: readonly Mistake[]): void {
   const [first, ...rest] = mistakes;
   if (first !== undefined) throw new ConfigError([first, ...rest]);
+}
+
+/** @throws ConfigError if the result is a mistake. */
+export function orThrow<Value>(result: Result<Value, Mistake>): Value {
+  if (result.kind === "refused") throw new ConfigError([result.error]);
+  return result.value;
 }

@@ -28,6 +28,8 @@ export interface GeneralConfig {
   readonly logLevels: string;
   /** `auto`: plain text on a terminal, JSON elsewhere. */
   readonly logFormat: LogFormat;
+  /** Empty if the keys are not encrypted, or systemd passes their password. */
+  readonly keyPasswordFile: string;
 }
 
 export interface RpcConfig {

@@ -1,5 +1,5 @@
 /** Makes the home of a new node. It never writes over one that is there. */
-import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { AssertionFailure } from "@pyralog/chain/base";
 import type { Disk } from "#ports";
@@ -8,6 +8,7 @@ import { createAgentKey, jsonFromAgentKey, type AgentKey } from "./agent-key.ts"
 import { ConfigError } from "./config-error.ts";
 import { homePaths } from "./home.ts";
 import { jsonFromNodeKey, jsonFromValidatorKey, type NodeKey, type ValidatorKey } from "./keys.ts";
+import { syncDirectory } from "./replace-file.ts";
 import { tomlFromSettings, type Overrides } from "./toml.ts";
 
 export interface NewHome {
@@ -47,18 +48,7 @@ export async function createHome(options: NewHome): Promise<void> {
   }
   await writeSignRecord(paths.signRecord);
   for (const directory of [dirname(paths.configToml), paths.data, options.home]) {
-    syncNames(directory);
-  }
-}
-
-/** A file whose name is lost with the power is lost; Windows keeps names by itself. */
-function syncNames(directory: string): void {
-  if (process.platform === "win32") return;
-  const opened = openSync(directory, "r");
-  try {
-    fsyncSync(opened);
-  } finally {
-    closeSync(opened);
+    syncDirectory(directory);
   }
 }
 

@@ -15,6 +15,8 @@ export interface HomePaths {
   readonly validatorKey: string;
   /** The same for all members of a cluster. */
   readonly agentKey: string;
+  /** The key of the account that `init` made for a new chain; the node never reads it. */
+  readonly founderKey: string;
   readonly data: string;
   /** What the validator's key has signed last; lost, it is restored and never made anew. */
   readonly signRecord: string;
@@ -33,6 +35,7 @@ export function homePaths(home: string): HomePaths {
     nodeKey: join(config, "node_key.json"),
     validatorKey: join(config, "priv_validator_key.json"),
     agentKey: join(config, "agent_key.json"),
+    founderKey: join(config, "founder_key.txt"),
     data: join(root, "data"),
     signRecord: join(root, "data", "sign-record"),
     logs: join(root, "logs"),

@@ -5,8 +5,10 @@
  * here too, but what it means is judged by `chain/types` and by the application.
  */
 export {
+  agentKeyFile,
   createAgentKey,
   loadAgentKey,
+  loadAgentText,
   replaceAgentKey,
   saveAgentKey,
   type AgentKey,
@@ -15,6 +17,7 @@ export {
 export {
   ConfigError,
   lineFromMistake,
+  orThrow,
   type ConfigErrorCode,
   type Mistake,
 } from "./config-error.ts";
@@ -46,6 +49,8 @@ export {
   jsonFromValidatorKey,
   loadNodeKey,
   loadValidatorKey,
+  loadValidatorPublicKey,
+  validatorKeyFile,
   validatorPublicKeyJson,
   type NodeKey,
   type ValidatorKey,
@@ -60,6 +65,14 @@ export {
   type NodeSources,
 } from "./load-node.ts";
 export { jsonFromUpgrades, loadUpgrades, saveUpgrades } from "./upgrades.ts";
+export { isKeyFileEncrypted, loadKeyPassword } from "./key-encryption.ts";
+export { replaceFile, syncDirectory } from "./replace-file.ts";
+export {
+  overridesFromTexts,
+  savedSetting,
+  saveSettings,
+  type SettingTexts,
+} from "./save-settings.ts";
 export { settingKey } from "./setting.ts";
 export { settingsListed } from "./settings.ts";
 export { tomlFromSettings, type Overrides } from "./toml.ts";

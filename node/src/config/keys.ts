@@ -15,6 +15,7 @@ import {
   type Result,
 } from "@pyralog/chain/base";
 import type { Mistake } from "./config-error.ts";
+import { encryptKeyFile, isEncrypted, unlockKeyFile } from "./key-encryption.ts";
 import { isRecord, isText, jsonText, loadKeyFile, type JsonRecord } from "./key-file.ts";
 import { peerIdFromPublicKey } from "./peer-id.ts";
 
@@ -62,15 +63,23 @@ export function jsonFromNodeKey(key: NodeKey): string {
 }
 
 export function jsonFromValidatorKey(key: ValidatorKey): string {
-  return jsonText({
-    address: hexFromBytes(key.address).toUpperCase(),
-    pub_key: validatorPublicKeyJson(key),
-    priv_key: secretJson(key),
-  });
+  return jsonText({ ...publicJson(key), priv_key: secretJson(key) });
+}
+
+/** The file's text, encrypted if there is a password. */
+export function validatorKeyFile(key: ValidatorKey, password: string | undefined): string {
+  const plain = jsonFromValidatorKey(key);
+  return password === undefined
+    ? plain
+    : encryptKeyFile({ plain, open: publicJson(key), password });
+}
+
+function publicJson(key: ValidatorKey): JsonRecord {
+  return { address: hexFromBytes(key.address).toUpperCase(), pub_key: validatorPublicKeyJson(key) };
 }
 
 /** What `pyralogd show-validator` prints and a genesis file holds. */
-export function validatorPublicKeyJson(key: ValidatorKey): {
+export function validatorPublicKeyJson(key: Pick<ValidatorKey, "publicKey">): {
   readonly type: string;
   readonly value: string;
 } {
@@ -85,8 +94,23 @@ export function loadNodeKey(path: string): Result<NodeKey, Mistake> {
   return ok(nodeKeyFromSecret(secretKey));
 }
 
-export function loadValidatorKey(path: string): Result<ValidatorKey, Mistake> {
+/** Needs no password. */
+export function loadValidatorPublicKey(path: string): Result<Uint8Array, Mistake> {
   const json = loadKeyFile(path);
+  if (json.kind === "ok" && isEncrypted(json.value)) {
+    const written = json.value["pub_key"];
+    const value = isRecord(written) ? written["value"] : undefined;
+    const bytes = new Uint8Array(Buffer.from(isText(value) ? value : "", "base64"));
+    if (bytes.length === seedLength) return ok(bytes);
+    return refused(mismatch(path, { key: "pub_key", value: written }));
+  }
+  const key = loadValidatorKey(path);
+  return key.kind === "refused" ? key : ok(key.value.publicKey);
+}
+
+/** An encrypted file takes the password in `passwordFile`, else the systemd credential. */
+export function loadValidatorKey(path: string, passwordFile = ""): Result<ValidatorKey, Mistake> {
+  const json = unlockKeyFile(path, passwordFile);
   if (json.kind === "refused") return json;
   const secretKey = secretFromJson(json.value);
   if (secretKey === undefined) return refused(notAKey(path, "priv_key"));

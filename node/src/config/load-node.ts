@@ -60,7 +60,7 @@ export function checkNode(sources: NodeSources): {
   const genesis = loadGenesis(paths.genesis, sources.checkGenesis);
   const upgrades = loadUpgrades(paths.upgrades);
   const nodeKey = loadNodeKey(paths.nodeKey);
-  const validatorKey = loadValidatorKey(paths.validatorKey);
+  const validatorKey = loadValidatorKey(paths.validatorKey, config.general.keyPasswordFile);
   const etcd = loadEtcdAccess(config, sources.environment);
   if (
     mistakes.length === 0 &&

@@ -3,6 +3,7 @@ import { ok, refused } from "@pyralog/chain/base";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { ethereum } from "./ethereum-settings.ts";
+import { keyPasswordSetting } from "./key-encryption.ts";
 import { originSettings } from "./origin-settings.ts";
 import { rollup } from "./rollup-settings.ts";
 import {
@@ -105,6 +106,7 @@ function general(read: ReadSetting): Values["general"] {
         parse: logFormatFromText,
       }),
     ),
+    keyPasswordFile: read(place, keyPasswordSetting),
   };
 }
 

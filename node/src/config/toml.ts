@@ -40,6 +40,16 @@ export function entriesOfToml(path: string, mistakes: Mistake[]): ReadonlyMap<st
   }
 }
 
+/** Empty if the text is not TOML. */
+export function entriesOfText(text: string): ReadonlyMap<string, unknown> {
+  try {
+    return flatten(parse(text));
+  } catch (error) {
+    if (error instanceof TomlError) return new Map();
+    throw error;
+  }
+}
+
 function flatten(table: Readonly<Record<string, unknown>>): ReadonlyMap<string, unknown> {
   const entries = new Map<string, unknown>();
   for (const [name, value] of Object.entries(table)) {
@@ -76,7 +86,7 @@ export function tomlFromSettings(file: SettingFile, overrides: Overrides = {}): 
   return `${lines.join("\n")}\n`;
 }
 
-function tomlOf(raw: Raw): string {
+export function tomlOf(raw: Raw): string {
   if (typeof raw === "string" || typeof raw === "object") return JSON.stringify(raw);
   return String(raw);
 }

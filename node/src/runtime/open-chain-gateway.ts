@@ -7,7 +7,10 @@ import { ChainGateway, type ChainGatewayParts } from "#federation/cross-cluster"
  * @throws ConfigError where the agent's file is none
  */
 export function openChainGateway(
-  parts: Omit<ChainGatewayParts, "agentKey"> & { readonly home: string },
+  parts: Omit<ChainGatewayParts, "agentKey"> & {
+    readonly home: string;
+    readonly keyPasswordFile: string;
+  },
 ): ChainGateway | undefined {
   const file = homePaths(parts.home).agentKey;
   if (!existsSync(file)) {
@@ -16,7 +19,7 @@ export function openChainGateway(
     });
     return undefined;
   }
-  const agentKey = loadAgentKey(file);
+  const agentKey = loadAgentKey(file, parts.keyPasswordFile);
   if (agentKey.kind === "refused") throw new ConfigError([agentKey.error]);
   return new ChainGateway({ ...parts, agentKey: agentKey.value });
 }

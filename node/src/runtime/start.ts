@@ -274,7 +274,8 @@ async function openCluster(
   const { chainId } = setup.genesis;
   const { operator } = setup.config.cluster;
   const log = logs.module("cluster");
-  const desk = { ...world, ...chainSide, home, chainId, operator, log };
+  const { keyPasswordFile } = setup.config.general;
+  const desk = { ...world, ...chainSide, home, keyPasswordFile, chainId, operator, log };
   const chain = isElsewhere ? undefined : openChainGateway(desk);
   try {
     const entry = outer.clusterEntry;

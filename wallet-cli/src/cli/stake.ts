@@ -1,5 +1,6 @@
 import type { Command } from "commander";
-import { run, textOf } from "./run.ts";
+import type { NewCluster, NewValidator } from "#commands";
+import { givenIn, run, textOf, type OwnOptions } from "./run.ts";
 
 export function defineStake(stake: Command): void {
   stake
@@ -67,30 +68,14 @@ function defineEarnings(stake: Command): void {
 }
 
 export function defineValidator(validator: Command): void {
-  validator
-    .command("create <amount>")
+  validatorFlags(validator.command("create <amount>"))
     .description("create a validator with this self-delegation")
-    .requiredOption("--pubkey <key>", "what `pyralogd show-validator` prints, or a file with it")
-    .option("--name <text>", "the validator's name (default: the key's name)", "")
-    .option("--commission <part>", "the commission rate", "0.05")
-    .option("--commission-max <part>", "the maximum commission rate", "0.2")
-    .option("--commission-step <part>", "the maximum daily change of the rate", "0.01")
-    .option("--website <url>", "the validator's website", "")
-    .option("--details <text>", "a description", "")
     .action(
       run(({ commands, context, args: [amount = ""], own }) =>
-        commands.createValidator(context, {
-          amount,
-          publicKey: textOf(own["pubkey"]),
-          name: textOf(own["name"]),
-          commission: textOf(own["commission"]),
-          commissionMax: textOf(own["commissionMax"]),
-          commissionStep: textOf(own["commissionStep"]),
-          website: textOf(own["website"]),
-          details: textOf(own["details"]),
-        }),
+        commands.createValidator(context, newValidator(amount, own)),
       ),
     );
+  defineRegistration(validator);
   validator
     .command("edit")
     .description("change the description or, once a day, the commission")
@@ -115,4 +100,66 @@ export function defineValidator(validator: Command): void {
     .command("show [validator]")
     .description("show a validator")
     .action(run(({ commands, context, args: [text] }) => commands.showValidator(context, text)));
+}
+
+function defineRegistration(validator: Command): void {
+  clusterFlags(validator.command("register <amount>"))
+    .description("register cluster, agent and validator in one transaction")
+    .action(
+      run(({ commands, context, args: [amount = ""], own }) =>
+        commands.register(context, newCluster(amount, own)),
+      ),
+    );
+  clusterFlags(validator.command("gentx <amount>"))
+    .description(
+      "sign that registration for a genesis, offline; `pyralogd genesis gentx` runs this",
+    )
+    .requiredOption("--genesis <file>", "the genesis file that funds the operator")
+    .requiredOption("--peer <address>", "where peers reach the node: NODE_ID@HOST:PORT")
+    .action(
+      run(({ commands, context, args: [amount = ""], own }) => {
+        const [genesis, peer] = [textOf(own["genesis"]), textOf(own["peer"])];
+        return commands.signGenTx(context, { ...newCluster(amount, own), genesis, peer });
+      }),
+    );
+}
+
+function validatorFlags(command: Command): Command {
+  return command
+    .requiredOption("--pubkey <key>", "what `pyralogd show-validator` prints, or a file with it")
+    .option("--name <text>", "the validator's name (default: the key's name)", "")
+    .option("--commission <part>", "the commission rate", "0.05")
+    .option("--commission-max <part>", "the maximum commission rate", "0.2")
+    .option("--commission-step <part>", "the maximum daily change of the rate", "0.01")
+    .option("--website <url>", "the validator's website", "")
+    .option("--details <text>", "a description", "");
+}
+
+function clusterFlags(command: Command): Command {
+  return validatorFlags(command)
+    .requiredOption("--agent <address>", "the first word that `pyralogd show-agent` prints")
+    .requiredOption("--agent-key <key>", "its second word")
+    .option("--agent-funds <amount>", "what the agent gets for fees (default: one token)");
+}
+
+function newValidator(amount: string, own: OwnOptions): NewValidator {
+  return {
+    amount,
+    publicKey: textOf(own["pubkey"]),
+    name: textOf(own["name"]),
+    commission: textOf(own["commission"]),
+    commissionMax: textOf(own["commissionMax"]),
+    commissionStep: textOf(own["commissionStep"]),
+    website: textOf(own["website"]),
+    details: textOf(own["details"]),
+  };
+}
+
+function newCluster(amount: string, own: OwnOptions): NewCluster {
+  return {
+    ...newValidator(amount, own),
+    agent: textOf(own["agent"]),
+    agentKey: textOf(own["agentKey"]),
+    agentFunds: givenIn(own["agentFunds"]),
+  };
 }

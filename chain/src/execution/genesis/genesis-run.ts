@@ -39,13 +39,15 @@ export function runGenesis(
     const remedy = "install the version that knows this module, or write an earlier one";
     genesis.at("upgrade").at("modules").at(unknown).refuse(remedy);
   }
-  const { modules } = network.compose(versions);
-  refuseStrangers(genesis, modules);
+  const { modules, runGenTxs } = network.compose(versions);
+  const sections = modules.map(({ name }) => name);
+  refuseStrangers(genesis, runGenTxs === undefined ? sections : [...sections, "genutil"]);
   const overlay = new Overlay(below);
   const context = genesisContext(request, { modules, chain, overlay });
   const validators = modules.flatMap((module) =>
     module.initGenesis(context, genesis.at(module.name)),
   );
+  validators.push(...(runGenTxs?.(context, genesis.at("genutil")) ?? []));
   // A genesis from before `hardening` must still start, whatever it holds.
   if ((versions.get("upgrade") ?? 0) >= 2) {
     for (const { name } of modules) genesis.at(name).refuseUnreadParams();
@@ -69,9 +71,9 @@ function textOf(bytes: Uint8Array): string {
   }
 }
 
-function refuseStrangers(genesis: GenesisNode, modules: readonly Module[]): void {
+function refuseStrangers(genesis: GenesisNode, sections: readonly string[]): void {
   for (const name of genesis.names()) {
-    if (modules.some((module) => module.name === name)) continue;
+    if (sections.includes(name)) continue;
     genesis.at(name).refuse("remove it: no module has this name");
   }
 }

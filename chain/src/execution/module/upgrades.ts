@@ -25,6 +25,8 @@ export interface Composition {
   readonly keepers: Keepers;
   /** The module account that fees go to. */
   readonly feeCollector: string;
+  /** Executes the `genutil` section of genesis, after all modules have read theirs. */
+  readonly runGenTxs?: Module["initGenesis"];
 }
 
 /** What a program can run, whichever chain it meets. */

@@ -24,6 +24,7 @@ import { createContractsModule } from "@pyralog/contracts";
 import { createBankModule } from "@pyralog/governance/bank";
 import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createEvidenceModule } from "@pyralog/governance/evidence";
+import { runGenTxs } from "@pyralog/governance/genutil";
 import { createGovModule } from "@pyralog/governance/gov";
 import { createMembershipModule } from "@pyralog/governance/membership";
 import { createMintModule } from "@pyralog/governance/mint";
@@ -165,5 +166,6 @@ function compose(versions: ModuleVersions, parts: NetworkParts): Composition {
     modules,
     keepers: { accounts: accountKeeper, coins, consensus: consensusKeeper },
     feeCollector,
+    runGenTxs: (context, genesis) => runGenTxs(context, { genesis, staking: keepers.staking }),
   };
 }

@@ -12,7 +12,7 @@ export async function setAgent(
   context: Context,
   named: { readonly address: string; readonly key: string },
 ): Promise<void> {
-  const encryptionKey = keyFromText(named.key);
+  const encryptionKey = agentKeyFromText(named.key);
   const actor = await actorOf(context);
   const { prefix } = actor.chain;
   const agent = context.spelled(context.party(named.address, prefix).address, prefix).address;
@@ -21,7 +21,7 @@ export async function setAgent(
   await act(context, { actor, messages: [{ typeUrl: `/${setAgentWire.name}`, value }] });
 }
 
-function keyFromText(text: string): Uint8Array {
+export function agentKeyFromText(text: string): Uint8Array {
   try {
     const key = bytesFromBase64(text);
     if (key.length === 32) return key;

@@ -44,7 +44,7 @@ interface Registry {
 }
 
 const { clusterStatus } = membershipWires;
-/** `pyralogd init` makes one: it is in the engine's set, and unknown to the staking module. */
+/** Older genesis files have one: it is in the engine's set, and unknown to the staking module. */
 const genesisValidator = {
   name: "a genesis validator",
   isJailed: false,

@@ -9,7 +9,7 @@ import { operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
 import { publicKeyFrom } from "./public-key.ts";
 
-interface NewValidator {
+export interface NewValidator {
   readonly amount: string;
   /** What `pyralogd show-validator` prints, or a file that holds it. */
   readonly publicKey: string;

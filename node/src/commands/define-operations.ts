@@ -1,0 +1,130 @@
+/** The command lines of the operator's subcommands. Each implementation loads when it is called. */
+import { Option, type Command } from "commander";
+import { settingKey, settingsListed, type SettingTexts } from "#config";
+import type { AccountOptions } from "./genesis/add-account.ts";
+import type { CollectOptions } from "./genesis/collect.ts";
+import type { GenTxOptions } from "./genesis/gentx.ts";
+
+export interface Shell {
+  readonly home: () => string;
+  readonly print: (text: string) => void;
+}
+
+const jsonFlag = ["--json", "print one JSON object"] as const;
+const genesisFlag = ["--genesis <file>", "change this file instead of the home's"] as const;
+const keyringFlag = [
+  "--keyring-dir <dir>",
+  "the wallet's home (default: the node's if it has the key, else that of `pyralog`)",
+] as const;
+
+/** Makes every setting a flag of the command. Returns what reads the given ones. */
+export function settingFlags(command: Command, { isListed = false } = {}): () => SettingTexts {
+  const flags = settingsListed().map(({ place, setting }) => {
+    const key = settingKey(place, setting.name);
+    const option = new Option(`--${key} <value>`, setting.about).hideHelp(!isListed);
+    command.addOption(option);
+    return { key, name: option.attributeName() };
+  });
+  if (!isListed) {
+    const example = "--p2p.laddr tcp://0.0.0.0:26656";
+    command.addHelpText("after", `\nEvery setting is also a flag, and is saved: ${example}`);
+  }
+  return () => {
+    const values = command.opts<Readonly<Record<string, string | undefined>>>();
+    const given = flags.flatMap(({ key, name }) => {
+      const value = values[name];
+      return value === undefined ? [] : [[key, value] as const];
+    });
+    return Object.fromEntries(given);
+  };
+}
+
+export function defineConfigChanges(config: Command, { home, print }: Shell): void {
+  config
+    .command("get <key>")
+    .description("print a setting as the home's files have it")
+    .action(async (key: string) => {
+      const { getSetting } = await import("./change-config.ts");
+      print(getSetting({ home: home(), key }));
+    });
+  config
+    .command("set <settings...>")
+    .description("save settings, each as KEY VALUE or KEY=VALUE")
+    .action(async (words: string[]) => {
+      const { setSettings } = await import("./change-config.ts");
+      print(setSettings({ home: home(), words }));
+    });
+}
+
+export function defineGenesisChanges(genesis: Command, shell: Shell): void {
+  const { home, print } = shell;
+  genesis
+    .command("set <parameters...>")
+    .description("set parameters, each as KEY VALUE or KEY=VALUE: gov.voting_period=3d")
+    .option(...genesisFlag)
+    .option(...jsonFlag)
+    .action(async (words: string[], own: { genesis?: string; json?: boolean }) => {
+      const { setParameters } = await import("./genesis/set-parameters.ts");
+      print(setParameters({ ...own, home: home(), words }));
+    });
+  const account = genesis
+    .command("add-account <account> <coins>")
+    .alias("add-genesis-account")
+    .description("fund an address or a wallet key: add-account pyr1… 1000pyr")
+    .option("--append", "add to an account that is already there")
+    .option(...keyringFlag)
+    .option(...genesisFlag)
+    .option(...jsonFlag);
+  account.action(async (named: string, coins: string) => {
+    const { addAccount } = await import("./genesis/add-account.ts");
+    print(addAccount({ ...account.opts<AccountOptions>(), home: home(), account: named, coins }));
+  });
+  defineGenTx(genesis, shell);
+  genesis
+    .command("collect")
+    .alias("collect-gentxs")
+    .description("verify the gentxs, put them into the genesis, and save their nodes as peers")
+    .option("--gentx-dir <dir>", "where they are (default: config/gentx in the home)")
+    .option(...jsonFlag)
+    .action(async (own: CollectOptions) => {
+      const { collect } = await import("./genesis/collect.ts");
+      print(collect({ ...own, home: home() }));
+    });
+}
+
+function defineGenTx(genesis: Command, { home, print }: Shell): void {
+  const gentx = genesis
+    .command("gentx <key> <amount>")
+    .description("sign the genesis registration of this node's cluster, agent and validator")
+    .option("--password-file <file>", "read the wallet key's password from the first line")
+    .option(...keyringFlag)
+    .option("--chain-id <id>", "fail unless the genesis has this chain id")
+    .option("--moniker <name>", "the name of cluster and validator (default: the node's)")
+    .option("--ip <host>", "where peers reach the node (default: p2p.external_address, p2p.laddr)")
+    .option("--p2p-port <port>", "the port at that host")
+    .option("--commission-rate <part>", "the commission rate (default: 0.05)")
+    .option("--commission-max-rate <part>", "the maximum commission rate (default: 0.2)")
+    .option("--commission-max-change-rate <part>", "its maximum daily change (default: 0.01)")
+    .option("--website <url>", "the validator's website")
+    .option("--details <text>", "a description")
+    .option("--agent-funds <amount>", "what the agent gets for fees (default: one token)")
+    .option("--output-document <file>", "the output file (default: in config/gentx)")
+    .option(...jsonFlag);
+  gentx.action(async (key: string, amount: string) => {
+    const { createGenTx } = await import("./genesis/gentx.ts");
+    print(createGenTx({ ...gentx.opts<GenTxOptions>(), home: home(), key, amount }));
+  });
+}
+
+export function defineKeys(keys: Command, { home, print }: Shell): void {
+  for (const verb of ["encrypt", "decrypt"] as const) {
+    keys
+      .command(verb)
+      .description(`${verb} the validator and agent key files`)
+      .option("--password-file <file>", "the password's file (default: key_password_file)")
+      .action(async (own: { passwordFile?: string }) => {
+        const { changeKeyEncryption } = await import("./encrypt-keys.ts");
+        print(changeKeyEncryption({ ...own, home: home(), verb }));
+      });
+  }
+}

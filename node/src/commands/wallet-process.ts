@@ -1,0 +1,48 @@
+/**
+ * The node never opens the wallet's keystore. It runs `pyralog` as a child process, which asks for
+ * the password itself and answers with public data only.
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { CommandError, resolveHome } from "#config";
+
+export interface KeyringOptions {
+  /** The node's home. */
+  readonly home: string;
+  /** The wallet's home. */
+  readonly keyringDir?: string | undefined;
+}
+
+/** Returns the wallet's JSON answer. @throws CommandError `WALLET_REFUSED` */
+export function askWallet(
+  options: KeyringOptions & { readonly key: string },
+  args: readonly string[],
+): string {
+  const home = walletHome(options);
+  const child = spawnSync(process.execPath, [walletProgram(), "--home", home, "--json", ...args], {
+    stdio: ["inherit", "pipe", "inherit"],
+    encoding: "utf8",
+  });
+  if (child.status === 0) return child.stdout;
+  const reason = child.error?.message ?? "its message is above";
+  throw new CommandError({
+    code: "WALLET_REFUSED",
+    message: `the wallet in ${home} failed (${reason}); --keyring-dir names another wallet`,
+  });
+}
+
+/** As in the Cosmos SDK, keys may be in the node's home; else they are where `pyralog` looks. */
+function walletHome({ home, keyringDir, key }: KeyringOptions & { readonly key: string }): string {
+  if (keyringDir !== undefined) return keyringDir;
+  return existsSync(join(home, "keystore", `${key}.json`)) ? home : resolveHome(undefined);
+}
+
+/** The installed package has its compiled sources one directory deeper than a clone. */
+function walletProgram(): string {
+  const [inClone, installed] = ["../../../", "../../../../"].map((root) =>
+    fileURLToPath(new URL(`${root}wallet-cli/bin/pyralog.js`, import.meta.url)),
+  );
+  return (inClone !== undefined && existsSync(inClone) ? inClone : installed) ?? "";
+}
