@@ -28,6 +28,7 @@ import { planQuery, type HeightBounds, type Plan } from "./plan.ts";
 import { RunStore } from "./run-store.ts";
 import { search, type SearchSpace } from "./search.ts";
 import { SeenBefore } from "./seen-before.ts";
+import { Sweeper, type SweepStep } from "./sweeper.ts";
 import { decodePlace, encodePlace, MovedPlaces, type TxPlace } from "./tx-places.ts";
 import { blockValuesAt, blockValuesOf, txValuesAt, txValuesOf } from "./values-at.ts";
 
@@ -160,7 +161,6 @@ export class EventIndex {
     if (this.#height > 0 && height <= this.#height) return;
     assert(this.#height === 0 || height === this.#height + 1, "no height is left out of the index");
     const { records, keyIds, runs, timers } = this.#parts;
-    const base = this.#base === 0 ? height : this.#base;
     const failed = await this.#heightRuns.add(height);
     const isFull = runs.isFull(height);
     const batch = [records.put(numberKey("H", height), numberKey("", keys.length))];
@@ -175,11 +175,26 @@ export class EventIndex {
       if (batch.length % storageLimits.writesPerTurn === 0) await timers.pause();
     }
     if (this.#height === 0) batch.push(records.put(secretRecordKey, this.#parts.secret));
+    const { writes, sweptBelow } = await this.#sweep(batch.length);
+    const base = sweptBelow ?? (this.#base === 0 ? height : this.#base);
     batch.push(records.put(boundsKey, numberKey("", base, height)));
-    await records.write(batch);
+    // Deletions first: a transaction that comes again is written under its expired key.
+    await records.write(writes.length === 0 ? batch : [...writes, ...batch]);
+    if (sweptBelow !== undefined) {
+      runs.forgetBelow(sweptBelow);
+      this.#parts.moved.forgetBelow(sweptBelow);
+    }
     if (isFull) runs.sealed(height);
     this.#base = base;
     this.#height = height;
+  }
+
+  /** The index follows the block store: it has nothing to delete until that is pruned. */
+  async #sweep(written: number): Promise<SweepStep> {
+    const height = Number(this.#parts.blocks.base);
+    if (this.#base === 0 || height <= this.#base) return { writes: [], sweptBelow: undefined };
+    const span = this.#parts.runs.spanOf(height);
+    return new Sweeper(this.#parts).step({ height, span }, written);
   }
 
   /** No generator: there is one of these for each transaction. */

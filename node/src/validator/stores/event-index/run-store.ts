@@ -92,12 +92,19 @@ export class RunStore {
     this.#found = undefined;
   }
 
+  /** After the spans that end below this height were deleted. */
+  forgetBelow(height: number): void {
+    const first = this.spanOf(height);
+    const kept = this.#spans.findIndex((span) => span >= first);
+    this.#spans.splice(0, kept < 0 ? this.#spans.length : kept);
+  }
+
   /** @yields the runs of a value within bounds, by height, span by span */
   async *find(value: Fingerprint, { from, to }: HeightBounds): AsyncGenerator<readonly Run[]> {
     const isWithin = ({ height }: Run): boolean => height >= from && height <= to;
     const part = partOf(value);
     const range = {
-      from: recordKey({ part }, this.#spanOf(from)),
+      from: recordKey({ part }, this.spanOf(from)),
       to: recordKey({ part }, Math.min(to + 1, this.#recent.firstHeight)),
     };
     // As it is now: what is sealed meanwhile is not in the table's snapshot.
@@ -112,7 +119,7 @@ export class RunStore {
 
   /** The runs of a value at one height. Heights near one another are best asked in turn. */
   findAt(value: Fingerprint, height: number): readonly Run[] {
-    const span = this.#spanOf(height);
+    const span = this.spanOf(height);
     const { count } = this.#recent;
     let found = this.#found;
     if (found?.span !== span || found.count !== count || !isSame(found.value, value)) {
@@ -139,7 +146,7 @@ export class RunStore {
   }
 
   /** The first height of the span that a height is in. */
-  #spanOf(height: number): number {
+  spanOf(height: number): number {
     if (height >= this.#recent.firstHeight) return this.#recent.firstHeight;
     let [low, high] = [0, this.#spans.length];
     while (low < high) {

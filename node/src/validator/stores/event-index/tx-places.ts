@@ -42,6 +42,14 @@ export class MovedPlaces {
     return this.#newest.get(placeText(place));
   }
 
+  /** After the records of old places below this height were deleted. */
+  forgetBelow(height: number): void {
+    for (const old of this.#newest.keys()) {
+      if (placeFromText(old).height < height) this.#newest.delete(old);
+    }
+    for (const old of this.#heights) if (old < height) this.#heights.delete(old);
+  }
+
   /** @yields what records that the transaction at one place is at another now */
   *move(from: TxPlace, to: TxPlace): Generator<TableWrite> {
     if (placeText(from) === placeText(to)) return;
