@@ -1,6 +1,6 @@
 /**
- * `npm run bench -- NAME [--json]`: prints what one native signature check costs on this machine,
- * then the figures of one benchmark. Every figure is CPU time or a ratio within this run; wall
+ * `npm run bench -- NAME… [--json]`: prints what one native signature check costs on this machine,
+ * then the figures of each benchmark. Every figure is CPU time or a ratio within this run; wall
  * clock rates of a shared machine say little.
  */
 import { createNativeCrypto, sha256 } from "@pyralog/chain/crypto";
@@ -17,6 +17,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["governance", () => import("./governance.ts")],
   ["across", () => import("./across.ts")],
   ["shield", () => import("./shield.ts")],
+  ["rollup", () => import("./rollup.ts")],
   ["contracts", () => import("./contracts.ts")],
 ]);
 
@@ -43,21 +44,28 @@ async function yardstick(report: (figure: Figure) => void): Promise<void> {
   await Promise.resolve();
 }
 
-const [name = "", ...flags] = process.argv.slice(2);
-const load = benches.get(name);
-if (load === undefined) {
-  process.stderr.write(`bench: name one of ${[...benches.keys()].join(", ")}\n`);
+const args = process.argv.slice(2);
+const names = args.filter((word) => !word.startsWith("--"));
+if (names.length === 0 || !names.every((name) => benches.has(name))) {
+  process.stderr.write(`bench: name one or more of ${[...benches.keys()].join(", ")}\n`);
   process.exit(2);
 }
-const json = flags.includes("--json");
-const report = (figure: Figure): void => {
-  const compared = figure.compared === undefined ? "" : `   ${figure.compared}`;
-  const value = Number(figure.value.toPrecision(4));
-  const line = json
-    ? JSON.stringify({ bench: name, ...figure, value })
-    : `${figure.figure.padEnd(52)} ${String(value).padStart(12)} ${figure.unit}${compared}`;
-  process.stdout.write(`${line}\n`);
-};
-await yardstick(report);
-const { run } = await load();
-await run(report);
+const json = args.includes("--json");
+
+function reportFor(name: string): (figure: Figure) => void {
+  return (figure) => {
+    const compared = figure.compared === undefined ? "" : `   ${figure.compared}`;
+    const value = Number(figure.value.toPrecision(4));
+    const line = json
+      ? JSON.stringify({ bench: name, ...figure, value })
+      : `${figure.figure.padEnd(52)} ${String(value).padStart(12)} ${figure.unit}${compared}`;
+    process.stdout.write(`${line}\n`);
+  };
+}
+
+await yardstick(reportFor(names[0] ?? ""));
+for (const name of names) {
+  if (names.length > 1 && !json) process.stdout.write(`\n${name}\n`);
+  const bench = await benches.get(name)?.();
+  await bench?.run(reportFor(name));
+}

@@ -20,8 +20,11 @@ import { prepareKey } from "@pyralog/circuits/prover";
 import { createVerifier, type ProofToCheck } from "@pyralog/circuits/verifier";
 import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
 import { nodeArguments, nodeEnvironment } from "../../bin/launch.js";
+import { inputOf } from "../../circuits/src/prover/witness-input.ts";
+import { aJoinSplit } from "../../circuits/test/notes/a-join-split.ts";
 import { emptyScan, scanOn } from "../../wallet-cli/src/commands/shield/scan.ts";
 import { measureCpuMicros, median, type Figure } from "./measure.ts";
+import { reportProvers } from "./provers/report.ts";
 import { measureAdmission } from "./shield/admission.ts";
 import { keptProofs } from "./shield/kept-proofs.ts";
 import { reportPayments } from "./shield/payments.ts";
@@ -29,42 +32,18 @@ import { goalBeside, signatureMicros } from "./shield/signature-micros.ts";
 
 type Report = (figure: Figure) => void;
 
-const keysFolder = fileURLToPath(
-  new URL("../../node_modules/.cache/pyralog/circuits/", import.meta.url),
-);
 const batchLength = 64;
 const rounds = 5;
 
 export async function run(report: Report): Promise<void> {
-  const { verificationKey } = await prepareKey({ name: "joinsplit" }, { folder: keysFolder });
-  await reportProof(report);
+  const { verificationKey } = await prepareKey({ name: "joinsplit" });
+  const input = inputOf(aJoinSplit());
+  await reportProvers(report, { circuit: { name: "joinsplit" }, input, rounds: 3 });
   await reportChecks(report, verificationKey);
   await reportCheckMemory(report, verificationKey);
   await reportAdmission(report, verificationKey);
   await reportScan(report);
   await reportPayments(report);
-}
-
-async function reportProof(report: Report): Promise<void> {
-  const used: { readonly cpuMicros: number; readonly memoryKib: number }[] = [];
-  const signatures: number[] = [];
-  for (let round = 0; round < rounds; round++) {
-    signatures.push(signatureMicros());
-    used.push(JSON.parse(await outputOf("proving-process", [keysFolder])));
-  }
-  signatures.push(signatureMicros());
-  report({
-    figure: "one proof, with the start of its process",
-    value: median(used.map(({ cpuMicros }) => cpuMicros)) / 1e6,
-    unit: "s CPU",
-    compared: goalBeside(6, signatures),
-  });
-  report({
-    figure: "memory of the proving process at most",
-    value: (median(used.map(({ memoryKib }) => memoryKib)) * 1024) / 1e6,
-    unit: "MB",
-    compared: "target ≤ 600",
-  });
 }
 
 async function reportChecks(report: Report, key: string): Promise<void> {

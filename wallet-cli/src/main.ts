@@ -5,10 +5,12 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, Option } from "commander";
 import {
+  defineCeremony,
   defineCluster,
   defineContract,
   defineData,
   defineGov,
+  defineProver,
   defineShield,
   defineStake,
   defineValidator,
@@ -55,6 +57,8 @@ defineCluster(
   program.command("cluster").description("the cluster registry, grants and in-doubt transactions"),
 );
 defineShield(program.command("shield").description("private payments"));
+defineCeremony(program.command("ceremony").description("the trusted setup of a circuit's keys"));
+defineProver(program.command("prover").description("the local zk-SNARK prover"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineConfig(program.command("config").description("the wallet's settings"));

@@ -5,6 +5,7 @@ import { isFromSystem, KeyCache } from "./key-cache.ts";
 import { proveInput } from "./prove-input.ts";
 import { ProverError } from "./prover-error.ts";
 import { compiledFile, openProvingFiles, type Build } from "./proving-files.ts";
+import { withVerificationKey } from "./verification-key-json.ts";
 
 function tell(news: ProverNews): void {
   if (process.connected) process.send?.(news);
@@ -28,7 +29,6 @@ async function carryOut(order: ProverOrder): Promise<ProverResults[keyof ProverR
   }
   const files = await openProvingFiles(build, key).catch(blameFolder);
   if (task.kind === "prove") return proveInput(task.input, { files, settings, see });
-  const { withVerificationKey } = await import("./verification-key-json.ts");
   return withVerificationKey(files.provingKey);
 }
 

@@ -52,3 +52,10 @@ function* termsOf(view: DataView, count: number): Generator<Term> {
     }
   }
 }
+
+/** The smallest power of two with room for all constraints and one for each public signal. */
+export function domainOf({ count, publicSignals }: Constraints): number {
+  let domain = 1;
+  while (domain < count + publicSignals + 1) domain *= 2;
+  return domain;
+}

@@ -4,10 +4,9 @@
  * knows them can prove anything; only chains marked `dev` accept such proofs. The result is a file
  * as snarkjs writes it (Groth16, `zkey` version 1).
  */
-import { createHash } from "node:crypto";
-import { fromBigEndian } from "@pyralog/chain/base";
 import { fieldOrder } from "@pyralog/circuits/notes";
-import type { Constraints } from "./constraints.ts";
+import { domainOf, type Constraints } from "./constraints.ts";
+import { developmentSecrets, type Secrets } from "./development-secrets.ts";
 import { startCurveThreads } from "./wasm/curve-threads.ts";
 import { inverse, lagrangeAt, modulo } from "./field-arithmetic.ts";
 import {
@@ -19,20 +18,6 @@ import {
   word,
 } from "./key-file.ts";
 import { pointBytes } from "./sections.ts";
-
-interface Secrets {
-  readonly tau: bigint;
-  readonly alpha: bigint;
-  readonly beta: bigint;
-  readonly delta: bigint;
-}
-
-export const developmentSecrets: Secrets = {
-  tau: knownNumber("tau"),
-  alpha: knownNumber("alpha"),
-  beta: knownNumber("beta"),
-  delta: knownNumber("delta"),
-};
 
 /** The order of the field in which points have their coordinates. */
 const coordinateOrder =
@@ -131,16 +116,4 @@ function numbersOf(
     hidden: divided(mixed.slice(shown)),
     quotient: divided(finer.filter((_, index) => index % 2 === 1)),
   };
-}
-
-/** The smallest power of two with room for all constraints and one for each public signal. */
-function domainOf({ count, publicSignals }: Constraints): number {
-  let domain = 1;
-  while (domain < count + publicSignals + 1) domain *= 2;
-  return domain;
-}
-
-function knownNumber(name: string): bigint {
-  const text = `Pyralog's development keys, which prove nothing: ${name}`;
-  return modulo(fromBigEndian(createHash("sha512").update(text).digest()));
 }

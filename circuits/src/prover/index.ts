@@ -21,6 +21,17 @@ export type { KeyReference } from "./proving-files.ts";
 export type { ProverOptions, ProverProgress } from "./run-prover.ts";
 export { readProverSettings } from "./settings.ts";
 
+// For the ceremony, which works on the same files.
+export { withLock } from "./build-lock.ts";
+export { coordinatesOf } from "./check-proof.ts";
+export type { PreparedKey } from "./child-messages.ts";
+export { labelOf } from "./circuit.ts";
+export { domainOf, readConstraints } from "./constraints.ts";
+export { developmentSecrets } from "./development-secrets.ts";
+export { hashOfFile, isFromSystem, type CachedFile } from "./key-cache.ts";
+export { readSection } from "./key-header.ts";
+export { withVerificationKey } from "./verification-key-json.ts";
+
 interface SplitOptions extends ProverOptions {
   /** For chains without a key registry: the hash of a verification key in the manifest. */
   readonly verificationKey?: string;

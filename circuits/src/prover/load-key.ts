@@ -36,7 +36,7 @@ export async function loadKey(cache: KeyCache, wanted: Wanted): Promise<CachedFi
   throw new ProverError("PROVING_KEY_UNAVAILABLE", { hash, reasons: reasons.join("; ") });
 }
 
-export function isWebUrl(location: string): boolean {
+function isWebUrl(location: string): boolean {
   return /^https?:\/\//i.test(location);
 }
 

@@ -56,7 +56,7 @@ export function proveWithNative(program: string, job: ProofJob): Promise<Uint8Ar
 }
 
 /** Named by its sources, so that a program of another version is never used. */
-function builtPath(cache: string): string {
+export function builtPath(cache: string): string {
   const hash = createHash("sha256");
   const names = readdirSync(sources).filter((name) => /\.(?:go|mod|sum)$/.test(name));
   for (const name of names.toSorted()) hash.update(readFileSync(join(sources, name)));

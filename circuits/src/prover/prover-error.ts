@@ -36,10 +36,10 @@ const texts: Readonly<Record<ProverErrorCode, (facts: Facts) => string>> = {
     `The batch size is a whole number from 1 to ${String(batchSizeMax)}, not ${String(batchSize)}.`,
   PROVING_KEY_MISSING: ({ hash }) =>
     `The proving key of this network (SHA-256 ${String(hash)}) is missing, and the chain names ` +
-    "no URL for it: set PYRALOG_PROVING_KEY to its file or URL.",
+    "no URL for it: give its file or URL with --proving-key or PYRALOG_PROVING_KEY.",
   PROVING_KEY_UNAVAILABLE: ({ hash, reasons }) =>
     `The proving key with the SHA-256 ${String(hash)} cannot be loaded: ${String(reasons)}. ` +
-    "Set PYRALOG_PROVING_KEY to a file or URL that has it.",
+    "Give a file or URL that has it with --proving-key or PYRALOG_PROVING_KEY.",
   PROOF_INVALID: ({ reason }) =>
     `The proof is invalid: ${String(reason)}. The network's key may be for another version of ` +
     "the circuit: install the version that the network runs.",

@@ -132,6 +132,7 @@ declare module "snarkjs" {
   }
   export interface Logger {
     debug(text: string): void;
+    log(text: string): void;
     info(text: string): void;
     warn(text: string): void;
     error(text: string): void;
@@ -149,7 +150,36 @@ declare module "snarkjs" {
       witness: MemoryFile,
     ): Promise<void>;
   };
-  export const zKey: {
+  /** Both give the hash of the contribution. */
+  interface Phase {
+    contribute(
+      ...args: [from: string, to: string, name: string, entropy: string, logger?: Logger]
+    ): Promise<Uint8Array>;
+    beacon(
+      ...args: [
+        from: string,
+        to: string,
+        name: string,
+        hex: string,
+        exponent: number,
+        logger?: Logger,
+      ]
+    ): Promise<Uint8Array | false>;
+  }
+  export const powersOfTau: Phase & {
+    newAccumulator(
+      ...args: [curve: unknown, power: number, to: string, logger?: Logger]
+    ): Promise<Uint8Array>;
+    preparePhase2(from: string, to: string, logger?: Logger): Promise<void>;
+    verify(path: string, logger?: Logger): Promise<boolean>;
+  };
+  export const zKey: Phase & {
+    newZKey(
+      ...args: [r1cs: string, ptau: string, to: string, logger?: Logger]
+    ): Promise<Uint8Array | -1>;
+    verifyFromR1cs(
+      ...args: [r1cs: string, ptau: string, zkey: string, logger?: Logger]
+    ): Promise<boolean>;
     exportVerificationKey(key: MemoryFile | string): Promise<VerificationKey>;
   };
   export const groth16: {

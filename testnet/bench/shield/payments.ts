@@ -1,6 +1,6 @@
 /** What a person waits for: the wallet's commands on a local network, each until its block. */
 import { execFile } from "node:child_process";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { median, type Figure } from "../measure.ts";
@@ -9,14 +9,15 @@ import { startLocal } from "../network/local.ts";
 const wallet = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));
 const rounds = 5;
 
-/** The home is new, so the first command makes the proving key. */
+/** The cache is new, so the first command makes the proving key, and the default prover runs. */
 export async function reportPayments(report: (figure: Figure) => void): Promise<void> {
   const local = await startLocal({});
   const home = dirname(local.nodes[0]?.home ?? "");
+  const env = { ...process.env, XDG_CACHE_HOME: join(home, "cache") };
   const seconds = async (...words: readonly string[]): Promise<number> => {
     const startMs = performance.now();
     const flags = ["--home", home, "--from", "alice", "--yes"];
-    await promisify(execFile)(process.execPath, [wallet, "shield", ...words, ...flags]);
+    await promisify(execFile)(process.execPath, [wallet, "shield", ...words, ...flags], { env });
     return (performance.now() - startMs) / 1000;
   };
   try {

@@ -5,6 +5,7 @@
 import { randomInt } from "node:crypto";
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { enterIntoLedger, presentCommit } from "./ledger.ts";
+import { soakCeremony } from "./soak/ceremony.ts";
 import { soakCluster } from "./soak/cluster.ts";
 import { soakCorruption } from "./soak/corruption.ts";
 import { soakEndToEnd } from "./soak/e2e.ts";
@@ -26,6 +27,7 @@ import type { SoakOptions, SoakReport } from "./soak/suite.ts";
 type Suite = (options: SoakOptions) => Promise<SoakReport>;
 
 const suites: ReadonlyMap<string, Suite> = new Map([
+  ["ceremony", soakCeremony],
   ["cluster", soakCluster],
   ["corruption", soakCorruption],
   ["e2e", soakEndToEnd],

@@ -26,6 +26,7 @@ export {
   nodesPerCluster,
   planNodes,
   rpcUrl,
+  settingsOf,
   type NodePlan,
 } from "./plan.ts";
 export { findPorts } from "./ports.ts";

@@ -21,10 +21,11 @@ export function run(
     const command = values.at(-1);
     if (!(command instanceof Command)) return;
     const commands = await import("#commands");
-    const options = command.optsWithGlobals<CommandsModule.GlobalOptions>();
+    const options = command.optsWithGlobals<CommandsModule.GlobalOptions & { beacon?: string }>();
     const { args } = command;
     process.exitCode = await commands.carryOut(options, async (context) => {
-      const { memo: _, ...others } = options;
+      const { memo: _, beacon = "", ...others } = options;
+      await commands.refuseSecrets(context, { texts: [beacon], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
       await act({ commands, context, args, own: command.opts() });

@@ -9,6 +9,11 @@ function givenIn(value: Value): string | undefined {
 
 const viewKey = ["--view-key <file>", "use a viewing key instead of one of your keys"] as const;
 
+const provingKey = [
+  "--proving-key <file|url>",
+  "where to load the chain's proving key from, if it is not cached",
+] as const;
+
 const shieldHelp = `
 Coins go into a pool that all share, change hands inside it unseen, and come out again:
   pyralog shield deposit 10pyr --from alice
@@ -65,6 +70,7 @@ function defineTransfers(shield: Command): void {
   shield
     .command("deposit <amount>")
     .description("deposit coins into the pool; the amount is public")
+    .option(...provingKey)
     .action(
       run(({ commands, context, args: [amount = ""] }) =>
         commands.depositShielded(context, amount),
@@ -73,6 +79,7 @@ function defineTransfers(shield: Command): void {
   shield
     .command("send <to> <amount>")
     .description("pay privately: shield send pyrshield1… 1.5pyr")
+    .option(...provingKey)
     .addHelpText("after", sendHelp)
     .action(
       run(({ commands, context, args: [to = "", amount = ""] }) =>
@@ -83,6 +90,7 @@ function defineTransfers(shield: Command): void {
     .command("withdraw <amount>")
     .description("withdraw coins from the pool; amount and receiver are public")
     .option("--to <who>", "a key's name or a public address (default: the key that signs)")
+    .option(...provingKey)
     .action(
       run(({ commands, context, args: [amount = ""], own }) =>
         commands.withdrawShielded(context, { amount, to: givenIn(own["to"]) }),

@@ -30,6 +30,8 @@ export interface GlobalOptions {
   readonly memo?: string;
   readonly wait?: string;
   readonly passwordFile?: string;
+  /** Only of commands that prove: a file or URL. */
+  readonly provingKey?: string | undefined;
 }
 
 /** An account, by whichever of its names the user gave. */
@@ -47,7 +49,7 @@ const headSecondsMax = 60;
 export class Context {
   readonly options: GlobalOptions;
   readonly home: string;
-  /** Holds proving keys and scans of the shielded pool: the home, unless another is given. */
+  /** Holds scans of the shielded pool, and proving keys of earlier releases. Default: the home. */
   readonly cacheDirectory: string;
   readonly output: Output;
   readonly prompter: Prompter;

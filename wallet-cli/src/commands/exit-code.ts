@@ -30,6 +30,9 @@ const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["NOT_FINAL", exitCodes.notFinal],
   ["POOL_CLOSED", exitCodes.failedOnChain],
   ["PROOF_FAILED", exitCodes.proofFailed],
+  ["NO_CONTRIBUTIONS", exitCodes.proofFailed],
+  ["DEVELOPMENT_TAU", exitCodes.proofFailed],
+  ["TRANSCRIPT_INVALID", exitCodes.proofFailed],
   ["RECEIPT_FALSE", exitCodes.proofFailed],
 ]);
 

@@ -19,13 +19,14 @@ export function contextOf(
   options: {
     readonly memo?: string | undefined;
     readonly cacheDirectory?: string;
+    readonly provingKey?: string | undefined;
     readonly prover?: Prover | undefined;
   } = {},
 ): Context {
-  const { memo = "", ...parts } = options;
+  const { memo = "", provingKey, ...parts } = options;
   const silent = { write: () => undefined };
   const output = new Output({ json: false, streams: { out: silent, error: silent } });
-  return new Context({ home, memo }, { ...parts, rpc, output, prompter: nobody });
+  return new Context({ home, memo, provingKey }, { ...parts, rpc, output, prompter: nobody });
 }
 
 /** A text that may be anything: a secret that strayed here is not repeated by an error. */

@@ -32,7 +32,8 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       assertAccount(account);
       // The notes' hash function takes longer to load than a public payment takes in all.
       const { openShielded } = await import("./shielded.ts");
-      return openShielded(account, { rpc, prover, cacheDirectory: options?.cacheDirectory });
+      const { cacheDirectory, provingKey } = options ?? {};
+      return openShielded(account, { rpc, prover, cacheDirectory, provingKey });
     },
   };
 }

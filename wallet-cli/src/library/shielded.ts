@@ -43,15 +43,20 @@ export async function openShielded(
     readonly rpc: Rpc;
     readonly prover: Prover | undefined;
     readonly cacheDirectory: string | undefined;
+    readonly provingKey: string | undefined;
   },
 ): Promise<ShieldedAccount> {
-  const { rpc, prover } = options;
+  const { rpc, prover, provingKey } = options;
   const cacheDirectory = resolve(options.cacheDirectory ?? join(homedir(), ".cache", "pyralog"));
   const chain = await contextOf(rpc).chain();
   const [keys, cipher] = [keysFromSecret(Account.keyOf(account).secretKey), await loadNoteCipher()];
   const person = { chain, name: account.address, keys, cipher, reader: { key: keys, cipher } };
   const ownerWith = (memo?: string): Owner => {
-    return { account, person, context: contextOf(rpc, { memo, prover, cacheDirectory }) };
+    return {
+      account,
+      person,
+      context: contextOf(rpc, { memo, prover, cacheDirectory, provingKey }),
+    };
   };
   let last: Promise<unknown> = Promise.resolve();
   const inTurn = <Value>(work: () => Promise<Value>): Promise<Value> => {

@@ -79,10 +79,12 @@ export interface AcrossOutcome extends Receipt {
 
 export interface ShieldedOptions {
   /**
-   * Keeps the proving key and an encrypted scan of the pool; both can be rebuilt. A wallet's home
-   * may be shared. Defaults to `~/.cache/pyralog`.
+   * Keeps an encrypted scan of the pool, which can be rebuilt; also the proving key, if the user's
+   * cache cannot be written. A wallet's home may be shared. Defaults to `~/.cache/pyralog`.
    */
   readonly cacheDirectory?: string;
+  /** A file or URL of the chain's proving key, tried before the URL that the chain names. */
+  readonly provingKey?: string;
 }
 
 /** Amounts are in apyr. Calls on one object run one after the other, so no note is spent twice. */

@@ -1,9 +1,10 @@
 /** One proof, with its stages shown. */
 import { join } from "node:path";
 import type { JoinSplit, shieldedWires } from "@pyralog/circuits/notes";
+import type { KeyReference } from "@pyralog/circuits/prover";
 import { CommandError } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import type { ProvingStep } from "./prover.ts";
+import { sayingStages } from "../proving/progress.ts";
 
 /** @throws CommandError `PROOF_FAILED`; nothing was sent then. */
 export async function proveSplit(
@@ -12,9 +13,11 @@ export async function proveSplit(
 ): Promise<Uint8Array> {
   const { verificationKey } = pool;
   const folder = join(context.cacheDirectory, "proving-keys");
+  const key = await keyOf(context, pool);
   const prover = await context.prover();
   try {
-    return await prover.prove(split, { folder, verificationKey, progress: sayingStages(context) });
+    const progress = sayingStages(context);
+    return await prover.prove(split, { folder, verificationKey, key, progress });
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     const message = `nothing was sent, because there is no proof. ${cause.message}`;
@@ -22,13 +25,20 @@ export async function proveSplit(
   }
 }
 
-/** Each stage once, and its tenths where it takes long. */
-function sayingStages({ output }: Context): (step: ProvingStep) => void {
-  let said = "";
-  return ({ stage, done }) => {
-    const tenths = Math.floor(done * 10);
-    const line = tenths === 0 ? `${stage} …` : `${stage}: ${tenths * 10} %`;
-    if (line !== said) output.say(line);
-    said = line;
-  };
+/** Returns undefined before the upgrade `rollup`: the manifest names the proving key then. */
+async function keyOf(
+  context: Context,
+  pool: shieldedWires.Pool,
+): Promise<KeyReference | undefined> {
+  const { provingKeyHash: hash, provingKeyUrl: url, developmentKey: isDevelopment } = pool;
+  if (hash === "") return undefined;
+  if (isDevelopment && !(await context.chain()).dev) {
+    const message =
+      "nothing was sent: the pool has a development key, under which anybody can forge proofs, " +
+      "and this is no development chain";
+    throw new CommandError({ code: "PROOF_FAILED", message });
+  }
+  // Only the user may name a file on this machine.
+  const locations = [context.options.provingKey ?? [], /^https?:\/\//.test(url) ? url : []].flat();
+  return { hash, locations, isDevelopment };
 }

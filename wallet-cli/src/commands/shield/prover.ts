@@ -1,5 +1,6 @@
 /** Makes proofs, in a process of its own; tests answer in its place. */
 import type { JoinSplit } from "@pyralog/circuits/notes";
+import type { KeyReference } from "@pyralog/circuits/prover";
 
 export interface ProvingStep {
   readonly stage: string;
@@ -8,14 +9,16 @@ export interface ProvingStep {
 }
 
 export interface Prover {
-  /** Gives 256 bytes. At its first use it makes the proving key, which takes a minute or two. */
+  /** Gives 256 bytes. At its first use it generates or downloads the proving key. */
   prove(
     split: JoinSplit,
     options: {
-      /** Where proving keys are kept. */
+      /** Where earlier releases kept proving keys. */
       readonly folder: string;
       /** The hash of the key that the chain checks with. */
       readonly verificationKey: string;
+      /** Undefined on chains without a key registry. */
+      readonly key: KeyReference | undefined;
       readonly progress: (step: ProvingStep) => void;
     },
   ): Promise<Uint8Array>;

@@ -1,0 +1,34 @@
+import { ChainError, type Facts } from "@pyralog/chain/base";
+
+const texts = {
+  /** `init` was given a folder that holds other files. */
+  CEREMONY_EXISTS: ({ folder }) => `${folder} is not empty: name a new folder.`,
+  CEREMONY_MISSING: ({ folder, reason }) =>
+    `${folder} holds no ceremony (${reason}): copy the whole folder from the previous ` +
+    "participant, or start one with `pyralog ceremony init`.",
+  /** A name, beacon or URL that cannot be used. */
+  CEREMONY_ARGUMENT: ({ reason }) => `${reason}.`,
+  CEREMONY_FINISHED: ({ folder }) =>
+    `The ceremony in ${folder} is finalized and takes no more contributions.`,
+  CIRCUIT_DIFFERS: ({ circuit }) =>
+    `The ceremony is for another version of the circuit ${circuit}: ` +
+    "install the release that it was started with.",
+  NO_CONTRIBUTIONS: ({ phase }) =>
+    `Phase ${phase} has no contribution, so anybody could forge proofs (a beacon is public and ` +
+    "does not count): run `pyralog ceremony contribute` first.",
+  DEVELOPMENT_TAU: ({ path }) =>
+    `${path} was made from the development τ, α or β, which everybody knows: ` +
+    "use a public ceremony's file, or run phase 1 yourself.",
+  PHASE1_TOO_SMALL: ({ path, power, needed }) =>
+    `${path} has 2^${power} powers and the circuit needs 2^${needed}: take a larger file.`,
+  /** A file is unreadable, damaged or does not follow from its transcript. */
+  TRANSCRIPT_INVALID: ({ path, reason }) =>
+    `${path} is invalid (${reason}): go back to the last copy that verified.`,
+  CEREMONY_FOLDER_UNUSABLE: ({ folder, reason }) => `${folder} cannot be used: ${reason}.`,
+} satisfies Record<string, (facts: Readonly<Record<string, string>>) => string>;
+
+export class CeremonyError extends ChainError<keyof typeof texts> {
+  constructor(code: keyof typeof texts, facts: Facts & Readonly<Record<string, string>>) {
+    super({ code, facts, message: texts[code](facts) });
+  }
+}

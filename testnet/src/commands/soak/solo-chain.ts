@@ -1,0 +1,109 @@
+/** A chain of one validator that is not `dev`, set up as the guide "Run a node" does it. */
+import { execFile, spawn, type ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { setTimeout as sleep } from "node:timers/promises";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { defined } from "@pyralog/chain/base";
+import { findPorts, planNodes, rpcUrl, settingsOf } from "#processes";
+
+const walletProgram = fileURLToPath(
+  new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url),
+);
+const nodeProgram = fileURLToPath(new URL("../../../../node/bin/pyralogd.js", import.meta.url));
+const run = promisify(execFile);
+const startTriesMax = 120;
+
+export class SoloChain {
+  readonly #root: string;
+  readonly #say: (line: string) => void;
+  #node: ChildProcess | undefined;
+  #rpc = "";
+
+  /** Homes and the cache of proving keys are made under `root`. */
+  constructor(root: string, say: (line: string) => void) {
+    this.#root = root;
+    this.#say = say;
+    writeFileSync(join(root, "password"), "the password of a soak\n", { mode: 0o600 });
+  }
+
+  /** @returns the command's JSON. If it fails, the error's message is its JSON. */
+  async wallet(...words: readonly string[]): Promise<Readonly<Record<string, unknown>>> {
+    this.#say(`pyralog ${words.join(" ")}`);
+    const args = [
+      [walletProgram, ...words, "--json", "--yes", "--home", join(this.#root, "wallet")],
+      ["--password-file", join(this.#root, "password")],
+      this.#rpc === "" ? [] : ["--node", this.#rpc],
+    ].flat();
+    const env = { ...process.env, XDG_CACHE_HOME: join(this.#root, "cache") };
+    const running = run(process.execPath, args, { env });
+    const { stderr } = running.child;
+    // `keys new` prints a mnemonic.
+    if (stderr !== null && words[0] !== "keys") {
+      createInterface({ input: stderr }).on("line", (line) => this.#say(`  ${line}`));
+    }
+    const { stdout } = await running.catch((cause: unknown) => {
+      const hasOutput = cause instanceof Error && "stdout" in cause;
+      throw new Error(hasOutput ? String(cause.stdout) : "the wallet did not run", { cause });
+    });
+    return JSON.parse(stdout);
+  }
+
+  /** Afterwards the key `operator` has coins and all the stake; a vote takes 20 s. */
+  async start(): Promise<void> {
+    const home = ["--home", join(this.#root, "node")];
+    await run(process.execPath, [nodeProgram, "init", "solo", "--chain-id", "solo-1", ...home]);
+    await this.wallet("keys", "new", "operator");
+    this.#fund(String((await this.wallet("keys", "show", "operator"))["address"]));
+    const { basePort } = await findPorts({ clusters: 1, basePort: 33_656 });
+    const plan = defined(planNodes({ home: "", clusters: 1, basePort })[0], "a node is planned");
+    const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
+    const listeners = settings.flatMap(([name, value]) => [`--${name}`, value]);
+    this.#rpc = rpcUrl(plan);
+    this.#node = spawn(process.execPath, [nodeProgram, "start", ...home, ...listeners], {
+      stdio: "ignore",
+    });
+    await this.#awaitBlock();
+    const { stdout: key } = await run(process.execPath, [nodeProgram, "show-validator", ...home]);
+    await this.wallet("cluster", "join", "solo", "--from", "operator");
+    await this.wallet(
+      "validator",
+      "create",
+      "100000pyr",
+      "--pubkey",
+      key.trim(),
+      "--from",
+      "operator",
+    );
+  }
+
+  async stop(): Promise<void> {
+    const node = this.#node;
+    if (node?.kill("SIGTERM") === true) await once(node, "exit");
+  }
+
+  #fund(address: string): void {
+    const path = join(this.#root, "node/config/genesis.json");
+    const genesis = JSON.parse(readFileSync(path, "utf8"));
+    const { auth, bank } = genesis.app_state;
+    auth.accounts.push({ "@type": "/cosmos.auth.v1beta1.BaseAccount", address });
+    bank.balances.push({ address, coins: [{ denom: "apyr", amount: String(10n ** 24n) }] });
+    genesis.app_state.gov = { params: { voting_period: "20s", expedited_voting_period: "10s" } };
+    writeFileSync(path, JSON.stringify(genesis));
+  }
+
+  async #awaitBlock(): Promise<void> {
+    for (let tries = 0; tries < startTriesMax; tries++) {
+      const answer = await fetch(`${this.#rpc}/block?height=2`).then(
+        (response) => response.text(),
+        () => "",
+      );
+      if (answer.includes('"block_id"')) return;
+      await sleep(500);
+    }
+    throw new Error("the node made no block");
+  }
+}

@@ -1,0 +1,77 @@
+import { Option, type Command } from "commander";
+import { givenIn, run, textOf } from "./run.ts";
+
+const ceremonyHelp = `
+Participants pass the folder on, and each publishes the hash that is printed:
+  pyralog ceremony init keys --circuit joinsplit
+  pyralog ceremony contribute keys --name alice
+  pyralog ceremony finalize keys                  closes phase 1
+  pyralog ceremony contribute keys --name alice
+  pyralog ceremony finalize keys --url https://…  closes phase 2
+  pyralog gov propose keys/proposal.json --from alice`;
+
+export function defineCeremony(ceremony: Command): void {
+  ceremony.addHelpText("after", ceremonyHelp);
+  ceremony
+    .command("init <folder>")
+    .description("start a ceremony in a new folder")
+    .addOption(
+      new Option("--circuit <name>", "joinsplit is the shielded pool's")
+        .choices(["joinsplit", "rollup"])
+        .default("joinsplit"),
+    )
+    .option("--batch-size <n>", "operations in a rollup batch (default: 3)")
+    .option("--phase1 <file>", "start at phase 2, from a public powers-of-tau file")
+    .action(
+      run(({ commands, context, args: [folder = ""], own }) =>
+        commands.initCeremony(context, {
+          folder,
+          circuit: textOf(own["circuit"]),
+          batchSize: givenIn(own["batchSize"]),
+          phase1: givenIn(own["phase1"]),
+        }),
+      ),
+    );
+  ceremony
+    .command("contribute <folder>")
+    .description("add your randomness to the open phase")
+    .option("--name <text>", "your name in the transcript", "anonymous")
+    .action(
+      run(({ commands, context, args: [folder = ""], own }) =>
+        commands.contributeToCeremony(context, { folder, name: textOf(own["name"]) }),
+      ),
+    );
+  ceremony
+    .command("verify <folder>")
+    .description("verify and list all contributions")
+    .action(
+      run(({ commands, context, args: [folder = ""] }) => commands.verifyCeremony(context, folder)),
+    );
+  ceremony
+    .command("finalize <folder>")
+    .description("verify and close the open phase; after phase 2, write the keys and the proposal")
+    .option("--beacon <hex>", "a public random value to mix in last, such as a block hash")
+    .option("--url <url>", "where wallets will download the proving key")
+    .option("--key-only", "for a rollup: propose the key without opening a new rollup")
+    .action(
+      run(({ commands, context, args: [folder = ""], own }) =>
+        commands.finalizeCeremony(context, {
+          folder,
+          beacon: givenIn(own["beacon"]),
+          url: givenIn(own["url"]),
+          keyOnly: own["keyOnly"] === true,
+        }),
+      ),
+    );
+}
+
+export function defineProver(prover: Command): void {
+  prover
+    .command("build")
+    .description("build the native prover, which is several times faster; needs Go")
+    .action(run(({ commands, context }) => commands.buildProver(context)));
+  prover
+    .command("status")
+    .description("show which prover is used, and where keys are cached")
+    .action(run(({ commands, context }) => commands.showProver(context)));
+}
