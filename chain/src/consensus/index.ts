@@ -7,9 +7,11 @@
 export { ConsensusError, type ConsensusErrorCode } from "./consensus-error.ts";
 export { decodeSignRecord, encodeSignRecord } from "./sign-rule/encode-record.ts";
 export {
+  compareSignPlaces,
   completeRecord,
   decideSigning,
   signedMessage,
+  type SignPlace,
   type SignRefusal,
   type SignVerdict,
   type UnsignedRecord,

@@ -271,6 +271,7 @@ export class SimNode {
       application,
       crypto,
       secretKey: this.#secretKey,
+      ignoresOwnVotes: !this.isHonest || !this.#isTrusted,
       timeouts,
       mempool: {},
       blocksKept: 0,

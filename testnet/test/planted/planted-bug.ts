@@ -14,6 +14,13 @@ interface Edit {
   readonly replace: string;
 }
 
+/** Removes a second guard: a node stops signing when it sees its key's votes above its record. */
+export const blindToOwnVotes: Edit = {
+  file: "node/src/validator/drivers/own-votes.ts",
+  find: "this.#options.signer.saw({ height: vote.height, round: vote.round, step: vote.type });",
+  replace: "",
+};
+
 export type Harness =
   /** Seeds of the simulator, with what they draw but for the options that are fixed. */
   | { readonly kind: "simulator"; readonly fixed: FixedOptions }

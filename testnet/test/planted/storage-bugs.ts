@@ -1,6 +1,6 @@
 /** Bugs in what is on the disk before what. */
 import { aNetwork } from "./networks.ts";
-import type { PlantedBug } from "./planted-bug.ts";
+import { blindToOwnVotes, type PlantedBug } from "./planted-bug.ts";
 
 export const storageBugs: readonly PlantedBug[] = [
   {
@@ -29,6 +29,7 @@ export const storageBugs: readonly PlantedBug[] = [
         find: "await this.#file.sync();\n    this.#present = next;",
         replace: "void this.#file.sync().catch(() => undefined);\n    this.#present = next;",
       },
+      blindToOwnVotes,
     ],
     harness: {
       kind: "simulator",

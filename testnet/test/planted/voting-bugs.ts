@@ -1,6 +1,6 @@
 /** Bugs in how a validator votes, and in what it must not forget of it. */
 import { aNetwork } from "./networks.ts";
-import type { PlantedBug } from "./planted-bug.ts";
+import { blindToOwnVotes, type PlantedBug } from "./planted-bug.ts";
 
 const rules = "chain/src/consensus/tendermint/rules.ts";
 const fireRule = "chain/src/consensus/tendermint/fire-rule.ts";
@@ -144,9 +144,10 @@ export const votingBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/validator/signer/signer.ts",
-        find: "this.#record = recordOf(present);",
-        replace: "this.#record = nil;",
+        find: "this.#record = recordFromBytes(present.record);",
+        replace: 'this.#record = { kind: "nil" };',
       },
+      blindToOwnVotes,
     ],
     harness: { kind: "simulator", fixed: aNetwork({ faults: ["C1-point"], faultEveryMs: 1_000 }) },
     fires: ["DOUBLE_SIGN"],

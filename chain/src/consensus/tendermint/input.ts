@@ -80,6 +80,8 @@ export type InputBody =
   | { readonly kind: "signed"; readonly message: SignedMessage }
   /** Answers `sign`: the sign rule refused, or the record was another one than the engine's. */
   | { readonly kind: "sign-refused"; readonly record: SignRecord | Nil }
+  /** This machine signs from now on, and `sign` effects before this may have gone unanswered. */
+  | { readonly kind: "signer-took-over"; readonly record: SignRecord | Nil }
   /** A decided block out of a peer's store. The commit is not yet verified. */
   | {
       readonly kind: "commit-received";

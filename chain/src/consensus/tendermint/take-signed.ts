@@ -49,3 +49,11 @@ export function takeRefusal(turn: Turn, record: SignRecord | Nil): void {
   state.asked = record.kind === "nil" ? undefined : record;
   changeStep(turn, stepAfter(state));
 }
+
+/** A standby neither builds nor signs: what the record leaves open in this round is done now. */
+export function takeOver(turn: Turn, record: SignRecord | Nil): void {
+  const { state } = turn;
+  state.refusedBy = undefined;
+  if (state.built === undefined) state.building = false;
+  takeRefusal(turn, record);
+}

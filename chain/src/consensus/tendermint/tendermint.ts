@@ -21,7 +21,7 @@ import { takeCommit } from "./take-commit.ts";
 import { takePart } from "./take-part.ts";
 import { takeProposal } from "./take-proposal.ts";
 import { takeRecorded } from "./take-recorded.ts";
-import { takeRefusal, takeSigned } from "./take-signed.ts";
+import { takeOver, takeRefusal, takeSigned } from "./take-signed.ts";
 import { takeExtensionVerdict, takeVote } from "./take-vote.ts";
 import type { EngineSettings, Turn } from "./turn.ts";
 import { voteSetFromCommit, type VoteSet } from "./vote-set.ts";
@@ -175,20 +175,10 @@ function isFirst({ start }: HeightState): boolean {
 
 function takeLive(turn: Turn, input: Input): void {
   if ("from" in input) return takeMessage(turn, input);
-  switch (input.kind) {
-    case "start-height":
-    case "recorded":
-    case "replay-ended":
-      return assert(false, "a height that runs is not replayed");
-    case "timeout":
-    case "block-built":
-    case "block-checked":
-    case "vote-extended":
-    case "extension-checked":
-    case "signed":
-    case "sign-refused":
-      return takeAnswer(turn, input);
+  if (input.kind === "start-height" || input.kind === "recorded" || input.kind === "replay-ended") {
+    return assert(false, "a height that runs is not replayed");
   }
+  return takeAnswer(turn, input);
 }
 
 function takeMessage(turn: Turn, input: InputOf<PeerMessage>): void {
@@ -221,6 +211,8 @@ function takeAnswer(turn: Turn, input: Answer): void {
       return takeSigned(turn, input.message);
     case "sign-refused":
       return takeRefusal(turn, input.record);
+    case "signer-took-over":
+      return takeOver(turn, input.record);
   }
 }
 
@@ -262,6 +254,7 @@ type Answer = InputOf<
   | "extension-checked"
   | "signed"
   | "sign-refused"
+  | "signer-took-over"
 >;
 
 type InputOf<Kind extends InputBody["kind"]> = Extract<InputBody, { readonly kind: Kind }>;

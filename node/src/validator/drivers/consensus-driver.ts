@@ -141,6 +141,11 @@ export class ConsensusDriver {
     this.#peerInputs.connected(peer);
   }
 
+  /** The signer has taken over from another machine, with that machine's record and lock. */
+  tookOver(): void {
+    this.#mailbox.post({ kind: "signer-took-over", record: this.#signer.record });
+  }
+
   async stop(): Promise<void> {
     for (const cancel of this.#cancels) cancel();
     await this.#mailbox.close();
@@ -210,7 +215,7 @@ export class ConsensusDriver {
       case "sign":
         return this.#signer.sign(effect.request);
       case "build-block":
-        return this.#proposer.build(effect);
+        return this.#signer.signsAt(effect.height) ? this.#proposer.build(effect) : undefined;
       case "check-block":
         return {
           kind: "block-checked",

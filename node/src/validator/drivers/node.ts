@@ -23,7 +23,7 @@ import type {
   WireHandler,
 } from "#ports";
 import type { BlockStore, EventIndex, StateStore, Wal } from "#validator/stores";
-import { Signer, type SignStore } from "#validator/signer";
+import { Signer, type SharedRecord, type SignHold, type SignStore } from "#validator/signer";
 import type { BlockExecutor } from "./block-executor.ts";
 import { ConsensusDriver, type ConsensusListener, type Followed } from "./consensus-driver.ts";
 import type { EvidenceDriver } from "./evidence-driver.ts";
@@ -31,6 +31,7 @@ import { EvidenceRelayDriver } from "./evidence-relay-driver.ts";
 import type { NodeEvents } from "./events.ts";
 import { GossipDriver } from "./gossip-driver.ts";
 import type { MempoolDriver } from "./mempool-driver.ts";
+import { OwnVotes } from "./own-votes.ts";
 import { Proposer } from "./proposer.ts";
 import { SyncDriver } from "./sync-driver.ts";
 
@@ -56,6 +57,10 @@ export interface NodeOptions {
   readonly crypto: Crypto;
   /** The validator's ed25519 seed. */
   readonly secretKey: Uint8Array;
+  /** With failover: the record that the cluster's members share. Start it after the node. */
+  readonly sharedRecord?: SharedRecord | undefined;
+  /** For a simulated equivocator: it signs on although another machine uses its key. */
+  readonly ignoresOwnVotes?: boolean;
   readonly timeouts: NonNullable<TendermintOptions["timeouts"]>;
   readonly mempool: Partial<MempoolLimits>;
   /** Blocks kept below the newest; zero keeps all. */
@@ -72,6 +77,7 @@ export interface Stores {
   readonly index: EventIndex;
   readonly wal: Wal;
   readonly signStore: SignStore;
+  readonly signHold: SignHold;
 }
 
 /** What is opened and recovered before the machines of consensus are joined. */
@@ -96,7 +102,9 @@ export class Node {
   readonly gossip: GossipDriver;
   readonly sync: SyncDriver;
   readonly evidenceRelay: EvidenceRelayDriver;
+  readonly signer: Signer;
   readonly publicKey: PublicKey;
+  readonly #ownVotes: OwnVotes | undefined;
   readonly #ports: NodePorts;
   readonly #stores: Stores;
 
@@ -116,11 +124,16 @@ export class Node {
     const address = validatorAddress(this.publicKey);
     const { application } = options;
     const world = { ...options.ports, failed, drop: dropper(options.ports) };
+    const { publicKey } = this;
+    const signer = createSigner({ options, stores }, () => this.consensus.tookOver());
+    const watched = { signer, publicKey, chainId, crypto };
+    this.signer = signer;
+    this.#ownVotes = options.ignoresOwnVotes === true ? undefined : new OwnVotes(watched);
     this.consensus = new ConsensusDriver({
       ...world,
       engine: new Tendermint({ chainId, crypto, self: address, timeouts: options.timeouts }),
       wal: stores.wal,
-      signer: new Signer({ store: stores.signStore, secretKey, chainId, crypto }),
+      signer,
       proposer: new Proposer({ ...world, application, executor, mempool, evidence, address }),
       executor,
       listener: this.#listener(),
@@ -146,6 +159,7 @@ export class Node {
 
   /** Goes on where the disk stands, then meets the peers. */
   async start(): Promise<void> {
+    await this.#ownVotes?.recall(this.blockStore, this.executor.lastSeenCommit);
     await this.consensus.start();
     await this.#ports.wire.start(this.#handler());
   }
@@ -159,6 +173,7 @@ export class Node {
     await this.evidenceRelay.stop();
     await this.consensus.stop();
     await this.#stores.wal.close();
+    await this.signer.close();
     await this.#stores.signStore.close();
   }
 
@@ -168,6 +183,7 @@ export class Node {
         this.sync.step({ kind: "height-started", height, base: this.blockStore.base });
       },
       followed: (effect) => {
+        this.#ownVotes?.followed(effect);
         this.gossip.step(effect);
         this.#publish(effect);
       },
@@ -214,6 +230,14 @@ export class Node {
       },
     };
   }
+}
+
+function createSigner(opened: Pick<Opened, "options" | "stores">, tookOver: () => void): Signer {
+  const { options } = opened;
+  const { signStore: store, signHold } = opened.stores;
+  const { ports, sharedRecord: shared, genesis } = options;
+  const { chainId } = genesis;
+  return new Signer({ ...options, ...ports, store, shared, signHold, chainId, tookOver });
 }
 
 /** How every driver gets rid of a peer that lied. */

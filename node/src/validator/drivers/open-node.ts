@@ -13,7 +13,7 @@ import {
   type Height,
 } from "@pyralog/chain/types";
 import { BlockStore, EventIndex, Wal } from "#validator/stores";
-import { SignStore } from "#validator/signer";
+import { loadSignHold, SignStore } from "#validator/signer";
 import { EvidenceDriver, PastBlocks } from "./evidence-driver.ts";
 import { NodeEvents, type CommittedBlock } from "./events.ts";
 import { openStateStore } from "./load-state.ts";
@@ -74,6 +74,7 @@ async function openStores(options: NodeOptions): Promise<Stores> {
     index: await EventIndex.open({ table: indexTable, prefix: "", secret, ...indexed }),
     wal: await Wal.open({ disk, directory: walDirectory, ...segments }),
     signStore: await SignStore.open({ disk, path: signRecordPath }),
+    signHold: await loadSignHold(disk),
   };
 }
 

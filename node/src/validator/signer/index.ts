@@ -1,5 +1,17 @@
 /**
- * Signs proposals and votes, each only after its sign record is on disk.
+ * Signs proposals and votes, each only after its sign record is durable: in the local file, and
+ * with failover first on a majority of the cluster's members.
  */
-export { signRecordIn, SignStore } from "./sign-store.ts";
+export { laterRecord, recordFromBytes } from "./records.ts";
+export type { SharedRecord, SharedRecordListener, SharedSwapResult } from "./shared-record.ts";
+export {
+  explainHold,
+  holdInForce,
+  loadSignHold,
+  saveSignHold,
+  type Hold,
+  type HoldReason,
+  type SignHold,
+} from "./sign-hold.ts";
+export { signRecordIn, SignStore, type SignRevision } from "./sign-store.ts";
 export { Signer } from "./signer.ts";

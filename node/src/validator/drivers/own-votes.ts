@@ -1,0 +1,70 @@
+/** Shows the signer every vote of its key that this node learns of, live or in a commit. */
+import { equalBytes } from "@pyralog/chain/base";
+import type { Crypto } from "@pyralog/chain/crypto";
+import {
+  createHeight,
+  validatorAddress,
+  verifyVote,
+  voteFromCommit,
+  type Address,
+  type Commit,
+  type PublicKey,
+  type Vote,
+} from "@pyralog/chain/types";
+import type { Signer } from "#validator/signer";
+import type { BlockStore } from "#validator/stores";
+import type { Followed } from "./consensus-driver.ts";
+
+/** As CometBFT suggests for `double_sign_check_height`. */
+const heightsRecalled = 10n;
+
+interface OwnVotesOptions {
+  readonly signer: Pick<Signer, "saw">;
+  readonly publicKey: PublicKey;
+  readonly chainId: string;
+  readonly crypto: Crypto;
+}
+
+export class OwnVotes {
+  readonly #options: OwnVotesOptions;
+  readonly #address: Address;
+
+  constructor(options: OwnVotesOptions) {
+    this.#options = options;
+    this.#address = validatorAddress(options.publicKey);
+  }
+
+  /** Before the first signature: the newest vote of the key in the latest stored commits. */
+  async recall(blocks: BlockStore, last: Commit | undefined): Promise<void> {
+    if (last === undefined) return;
+    const { chainId, crypto, publicKey } = this.#options;
+    for (let back = 0n; back < heightsRecalled && back < last.height; back++) {
+      const height = createHeight(last.height - back);
+      const commit = back === 0n ? last : await blocks.loadCommit(height);
+      const vote = commit === undefined ? undefined : this.#voteIn(commit);
+      // A light client verifies only as many signatures of a commit as it needs.
+      if (vote === undefined || !verifyVote({ chainId, vote, publicKey, crypto })) continue;
+      this.#see(vote);
+      return;
+    }
+  }
+
+  /** The engine has verified all of these. */
+  followed(effect: Followed): void {
+    if (effect.kind === "gained" && effect.gain.kind === "vote") this.#see(effect.gain.vote);
+    if (effect.kind !== "decided") return;
+    this.#see(this.#voteIn(effect.commit) ?? this.#voteIn(effect.block.lastCommit));
+  }
+
+  #voteIn(commit: Commit): Vote | undefined {
+    const index = commit.signatures.findIndex(
+      (one) => one.kind !== "absent" && equalBytes(one.validatorAddress, this.#address),
+    );
+    return voteFromCommit(commit, index);
+  }
+
+  #see(vote: Vote | undefined): void {
+    if (vote === undefined || !equalBytes(vote.validatorAddress, this.#address)) return;
+    this.#options.signer.saw({ height: vote.height, round: vote.round, step: vote.type });
+  }
+}
