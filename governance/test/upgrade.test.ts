@@ -48,17 +48,21 @@ const versions = ({ chain }: StakedChain): Uint8Array =>
   chain.value("/cosmos.upgrade.v1beta1.Query/ModuleVersions");
 
 describe("the upgrade hardening", () => {
-  it("brings, at the height of a vote, the versions that a new chain has from genesis", () => {
-    const [voting, fresh] = [withMajority(aChainBeforeHardening()), new StakedChain()];
-    fresh.block();
+  it("brings, at the height of a vote, the versions that a planned height brings", () => {
+    const voting = withMajority(aChainBeforeHardening());
+    const planned = aChainBeforeHardening({ hardeningAt: 2n });
+    planned.blocks(2);
     const plan = { name: "hardening", height: 8n, info: "" };
     const value = upgradeWires.softwareUpgradeWire.encode({ authority, plan });
     submitAndVote(voting, [{ typeUrl: MsgSoftwareUpgrade.typeUrl, value }]);
     voting.blocks(5);
-    assert.notDeepEqual(versions(voting), versions(fresh));
+    assert.notDeepEqual(versions(voting), versions(planned));
     const restarted = restartedFromExport(voting);
     voting.block();
-    assert.deepEqual([versions(voting), versions(restarted)], [versions(fresh), versions(fresh)]);
+    assert.deepEqual(
+      [versions(voting), versions(restarted)],
+      [versions(planned), versions(planned)],
+    );
   });
 
   it("accepts a plan with the unset time that CosmJS and Go encode, and refuses a set one", () => {

@@ -9,6 +9,8 @@ export interface OwedProof {
   readonly id: string;
   /** The verification key's hash, in hexadecimal. */
   readonly key: string;
+  /** The file of that hash; absent on a chain without the key registry. */
+  readonly keyFile?: Uint8Array | undefined;
   /** The statement's public values, each below the field's order. */
   readonly inputs: readonly bigint[];
   readonly proof: Uint8Array;

@@ -21,8 +21,8 @@ export interface Checking {
   holders: readonly PeerId[];
   /** A block that holds it was committed in the meantime. */
   committed: boolean;
-  /** Whether it has had proofs to be checked. */
-  owes: boolean;
+  /** How many proofs its source has been charged for. */
+  owes: number;
   /** Its place among all that ever came. */
   readonly place: number;
   /** The height of the check-state on which the application is being asked, while it is. */
@@ -84,7 +84,7 @@ export class Checks {
     const checking: Checking = {
       ...tx,
       committed: false,
-      owes: false,
+      owes: 0,
       place: this.#places++,
       askedAt: undefined,
     };

@@ -228,7 +228,7 @@ export class Mempool extends Waiting {
         outdated.push(checking);
         continue;
       }
-      if (response.owed !== undefined && this.#owing.add(checking, nowMs)) {
+      if (response.owed !== undefined && this.#owing.add(checking, { response, nowMs })) {
         effects.push({ kind: "owed", key, proofs: response.owed });
         continue;
       }

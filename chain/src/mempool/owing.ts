@@ -8,7 +8,7 @@ const sourcesMax = 4096;
 
 /**
  * Transactions whose proofs are being checked, which takes a thousand times as long as all the
- * rest. Each place costs its source some of an allowance, and is paid back once the proof holds:
+ * rest. Each proof costs its source some of an allowance, and is paid back once the proof holds:
  * who sends false ones soon waits, and everybody else does not.
  */
 export class Owing {
@@ -21,12 +21,14 @@ export class Owing {
   }
 
   /** False where there is no room, or none for its source. */
-  add(checking: Checking, nowMs: number): boolean {
+  add(checking: Checking, { response, nowMs }: Answer): boolean {
     const allowance = this.#allowanceOf(checking.source, nowMs);
     if (this.#waiting.size >= this.#limits.owedTxsMax || !allowance.isLeft(nowMs)) return false;
     // It comes here again where a block has changed what it has to prove.
-    if (!checking.owes) allowance.spend(1, nowMs);
-    checking.owes = true;
+    if (checking.owes === 0) {
+      checking.owes = response.owed?.length ?? 0;
+      allowance.spend(checking.owes, nowMs);
+    }
     this.#waiting.set(checking.key, checking);
     return true;
   }
@@ -40,8 +42,8 @@ export class Owing {
 
   /** The application's last word on a transaction is there. */
   answered({ source, owes }: Checking, answer: Answer): void {
-    if (!owes || isFalseProof(answer.response)) return;
-    this.#allowanceOf(source, answer.nowMs).spend(-1, answer.nowMs);
+    if (owes === 0 || isFalseProof(answer.response)) return;
+    this.#allowanceOf(source, answer.nowMs).spend(-owes, answer.nowMs);
   }
 
   #allowanceOf(source: Checking["source"], nowMs: number): Allowance {

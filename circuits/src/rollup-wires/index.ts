@@ -123,6 +123,8 @@ export const rollupWire = message(name("Rollup"), {
   overdue: bool(12),
   /** Until then; 0 if the queue is empty or the rollup is frozen. */
   secondsLeft: uint64(13),
+  /** The coins that the module holds for it: `balances` plus `queued`. */
+  escrow: string(14),
 });
 export type Rollup = MessageValue<typeof rollupWire>;
 

@@ -23,7 +23,7 @@ import {
 import { readBooks, writeBooks, writeTransfer } from "./books.ts";
 import { poolAccount } from "./handler.ts";
 import { paramsFromGenesis, paramsToJson, readParams, writeParams } from "./params.ts";
-import { proofKeyFromGenesis, readProofKey, writeProofKey, type ProofKey } from "./proof-key.ts";
+import { initProofKey, type KeyReader } from "./proof-key.ts";
 import { expiryFromKey, expiryPrefix, nullifierKey, transfersPrefix } from "./state-keys.ts";
 import {
   readFrontier,
@@ -39,15 +39,13 @@ export function initGenesis(
   from: {
     readonly genesis: GenesisNode;
     readonly coins: CoinKeeper;
-    readonly keys: readonly ProofKey[];
     readonly version: number;
   },
 ): void {
-  const { store, block } = context;
-  const { genesis, coins, keys, version } = from;
+  const { store } = context;
+  const { genesis, coins, version } = from;
   writeParams(store, paramsFromGenesis(genesis.at("params")));
-  const key = genesis.at("verification_key");
-  writeProofKey(store, proofKeyFromGenesis(key, { chain: block.chain, keys, version }));
+  initProofKey(context, { node: genesis.at("verification_key"), version });
   const entered = genesis.at("entered").amount(0n);
   const left = genesis.at("left").amount(0n);
   if (left > entered) genesis.at("left").refuse("write no more than what has entered");
@@ -133,13 +131,13 @@ function frontierFrom(node: GenesisNode): Frontier {
 /** @yields a pause */
 export function* exportGenesis(
   { store, block }: QueryContext,
-  coins: CoinKeeper,
+  { coins, readKey }: { readonly coins: CoinKeeper; readonly readKey: KeyReader },
 ): Work<JsonObject> {
   const { entered, left } = readBooks(store);
   const held = heldBy(store, { coins, denom: block.chain.denom });
   return {
     params: paramsToJson(readParams(store)),
-    verification_key: readProofKey(store) ?? "",
+    verification_key: readKey(store)?.id ?? "",
     entered: entered.toString(),
     left: left.toString(),
     // What somebody sent there before the pool began: no note is worth it.

@@ -25,7 +25,7 @@ import {
   type Transfer,
 } from "./messages.ts";
 import { readParams, writeParams } from "./params.ts";
-import { requireProofKey } from "./proof-key.ts";
+import { requireProofKey, type KeyReader } from "./proof-key.ts";
 import { shieldedRefusals } from "./refusals.ts";
 import { depositResponseWire, transferResponseWire, updateParamsResponseWire } from "./wire.ts";
 
@@ -42,12 +42,15 @@ export const poolAccount: Address = moduleAddress("shielded");
 
 type OwedProof = ReturnType<typeof createOwedProof>;
 
-export function shieldedMessages(services: ShieldedServices): readonly MessageType[] {
-  return [deposit(services), transfer(services), updateParams];
+export function shieldedMessages(
+  services: ShieldedServices,
+  readKey: KeyReader,
+): readonly MessageType[] {
+  return [deposit(services, readKey), transfer(services, readKey), updateParams];
 }
 
 /** An ordinary message: whoever pays in has an account, and pays for the check whatever it says. */
-function deposit(services: ShieldedServices): MessageType {
+function deposit(services: ShieldedServices, readKey: KeyReader): MessageType {
   return defineMessage({
     module: "shielded",
     wire: shieldedWires.depositWire,
@@ -58,7 +61,7 @@ function deposit(services: ShieldedServices): MessageType {
       checkSpendable(context, parsed);
       context.gas.consume(Number(readParams(context.store).gas), "proof");
       const { depositor: sender, amount: enters } = parsed;
-      return [claimOf(context, { parts: parsed, sender, enters, leaves: 0n, fee: 0n })];
+      return [claimOf(context, { readKey, parts: parsed, sender, enters, leaves: 0n, fee: 0n })];
     },
     execute(context, message: Deposit) {
       // Another message of the same transaction may have spent them.
@@ -74,7 +77,7 @@ function deposit(services: ShieldedServices): MessageType {
 }
 
 /** A payment inside the pool, or out of it. Nobody's account pays or signs. */
-function transfer(services: ShieldedServices): MessageType {
+function transfer(services: ShieldedServices, readKey: KeyReader): MessageType {
   return defineMessage({
     module: "shielded",
     wire: shieldedWires.transferWire,
@@ -94,7 +97,9 @@ function transfer(services: ShieldedServices): MessageType {
     owed(context, { parsed, terms }) {
       const { sender, amount: leaves } = parsed;
       const fee = feeOf(context, terms);
-      return [claimOf(context, { parts: parsed, sender, enters: 0n, leaves, fee, to: parsed })];
+      return [
+        claimOf(context, { readKey, parts: parsed, sender, enters: 0n, leaves, fee, to: parsed }),
+      ];
     },
     execute({ gas }) {
       // All of it, so that no transaction tells by its gas what it did.
@@ -121,6 +126,7 @@ const updateParams: MessageType = defineMessage({
 function claimOf(
   { store, block }: Context,
   of: {
+    readonly readKey: KeyReader;
     readonly parts: JoinSplitParts;
     readonly sender: Address;
     readonly enters: bigint;
@@ -147,7 +153,8 @@ function claimOf(
     ...outputs.map(({ commitment }) => fromBigEndian(commitment)),
     context,
   ];
-  return createOwedProof({ key: requireProofKey(store), inputs, proof });
+  const { id: key, file: keyFile } = requireProofKey(store, of.readKey);
+  return createOwedProof({ key, keyFile, inputs, proof });
 }
 
 function refuseOddGas({ store }: Context, { gasLimit }: AdmissionTerms): void {

@@ -7,40 +7,30 @@ import { exportGenesis, initGenesis } from "./genesis.ts";
 import { shieldedMessages, type ShieldedServices } from "./handler.ts";
 import { shieldedInvariants } from "./invariants.ts";
 import { shieldedQueries } from "./queries.ts";
-import { committedKeys, replaceProofKey, type ProofKey } from "./proof-key.ts";
+import { keyReaderOf, moveKeyToRegistry } from "./proof-key.ts";
 import { growTree } from "./tree.ts";
 
 export type { ShieldedServices } from "./handler.ts";
-export type { ProofKey } from "./proof-key.ts";
 
-/** Versions differ in their verification keys alone, as `circuits/keys/manifest.json` says. */
-export function createShieldedModule(
-  services: ShieldedServices,
-  { version = 1, keys = committedKeys }: ShieldedVersion = {},
-): Module {
+/** Version 1 keeps the hash of a built-in key; version 2 takes its key from the registry. */
+export function createShieldedModule(services: ShieldedServices, version = 2): Module {
+  const { coins } = services;
+  const readKey = keyReaderOf(version);
   return {
     name: "shielded",
-    messages: shieldedMessages(services),
-    queries: shieldedQueries,
+    messages: shieldedMessages(services, readKey),
+    queries: shieldedQueries(readKey),
     accounts: [{ name: "shielded", permissions: [] }],
-    invariants: shieldedInvariants(services.coins),
+    invariants: shieldedInvariants(coins),
     initGenesis(context, genesis) {
-      initGenesis(context, { genesis, coins: services.coins, keys, version });
+      initGenesis(context, { genesis, coins, version });
       return [];
     },
-    exportGenesis: (context) => exportGenesis(context, services.coins),
-    migrate(context, from) {
-      replaceProofKey(context, { keys, from, to: version });
-    },
+    exportGenesis: (context) => exportGenesis(context, { coins, readKey }),
+    migrate: ({ store }) => moveKeyToRegistry(store),
     *endBlock(context) {
       yield* growTree(context);
       return [];
     },
   };
-}
-
-interface ShieldedVersion {
-  readonly version?: number;
-  /** Those of the manifest, unless a test has others. */
-  readonly keys?: readonly ProofKey[];
 }

@@ -1,94 +1,82 @@
 /**
- * Which verification key the chain accepts: one at a time. A vote alone cannot change it, since
- * nodes without that key could not go on. An upgrade can: a program that knows it has the key.
+ * Which verification key the pool accepts: one at a time. Version 1 stores the hash of the
+ * development key or none; from version 2 the key is the registry's active one.
  */
 import { bytesFromHex, defined, hexFromBytes } from "@pyralog/chain/base";
-import {
-  TxError,
-  type ChainIdentity,
-  type Context,
-  type GenesisNode,
-  type Store,
-} from "@pyralog/chain/execution";
-import manifest from "../../keys/manifest.json" with { type: "json" };
+import { TxError, type Context, type GenesisNode, type Store } from "@pyralog/chain/execution";
+import { poolCircuit } from "#key-wires";
+import { activeKey, addDevelopmentKey, developmentKeyOf, hasCircuit } from "#proof-keys";
 import { shieldedRefusals } from "./refusals.ts";
 import { verificationKeyKey } from "./state-keys.ts";
 
-/** What the manifest says of a key, as far as chains need it. */
-export interface ProofKey {
-  /** The hash of its file. */
-  readonly verificationKey: string;
-  readonly isDevelopment: boolean;
-  /** The version of this module that brings it to chains which have an earlier one. */
-  readonly since: number;
+/** Version 1 knows the id alone. */
+interface PoolKey {
+  readonly id: string;
+  readonly file?: Uint8Array;
+  readonly provingKeyHash?: string;
+  readonly provingKeyUrl?: string;
+  readonly isDevelopment?: boolean;
 }
 
-export const committedKeys: readonly ProofKey[] = manifest.keys;
+/** Returns undefined while the pool is closed. */
+export type KeyReader = (store: Store) => PoolKey | undefined;
 
 /** Kept in place of a key by a chain that has none: the state holds no empty values. */
 const none = Uint8Array.of(0);
 
-/** In hexadecimal; nothing where the pool is closed. */
-export function readProofKey(store: Store): string | undefined {
+export function keyReaderOf(version: number): KeyReader {
+  return version === 1 ? readOwnKey : readRegisteredKey;
+}
+
+function readOwnKey(store: Store): PoolKey | undefined {
   const key = defined(store.get(verificationKeyKey), "genesis says which key there is");
-  return key.length === none.length ? undefined : hexFromBytes(key);
+  return key.length === none.length ? undefined : { id: hexFromBytes(key) };
+}
+
+function readRegisteredKey(store: Store): PoolKey | undefined {
+  const active = activeKey(store, poolCircuit);
+  if (active === undefined) return undefined;
+  const { verificationKey: file, provingKeyHash, provingKeyUrl } = active.key;
+  return { id: active.id, file, provingKeyHash, provingKeyUrl, isDevelopment: active.development };
 }
 
 /** @throws TxError `POOL_CLOSED` */
-export function requireProofKey(store: Store): string {
-  const key = readProofKey(store);
-  if (key === undefined) throw new TxError(shieldedRefusals.POOL_CLOSED);
-  return key;
+export function requireProofKey(store: Store, readKey: KeyReader): PoolKey {
+  const key = readKey(store);
+  if (key !== undefined) return key;
+  if (readKey === readOwnKey) throw new TxError(shieldedRefusals.POOL_CLOSED);
+  const cause = hasCircuit(store, poolCircuit) ? "the pool's key was revoked; " : "";
+  throw new TxError(shieldedRefusals.POOL_CLOSED, `${cause}a vote must set a key (MsgSetKey)`);
 }
 
-export function writeProofKey(store: Store, key: string | undefined): void {
-  store.set(verificationKeyKey, key === undefined ? none : bytesFromHex(key));
+/** The key and its id stay the same, so existing notes, proofs and wallets keep working. */
+export function moveKeyToRegistry(store: Store): void {
+  if (readOwnKey(store) !== undefined) addDevelopmentKey(store, poolCircuit);
+  store.delete(verificationKeyKey);
 }
 
 /**
- * What an upgrade does: the newest key of the same kind takes the old one's place, and a chain that
- * had none gets its first. From this block on nothing that was proved under the old key holds.
+ * Unless the registry has a key for the pool, a development chain takes the development key by
+ * default, and any other chain none.
+ * @throws GenesisError on a key that the chain does not have, or that proves nothing here
  */
-export function replaceProofKey(
+export function initProofKey(
   { store, block }: Context,
-  by: {
-    readonly keys: readonly ProofKey[];
-    readonly from: number;
-    readonly to: number;
-  },
+  { node, version }: { readonly node: GenesisNode; readonly version: number },
 ): void {
-  const { keys, from, to } = by;
-  const present = readProofKey(store);
-  const kind =
-    keys.find(({ verificationKey }) => verificationKey === present)?.isDevelopment ??
-    block.chain.dev;
-  const next = keys.findLast(
-    ({ isDevelopment, since }) => isDevelopment === kind && since > from && since <= to,
-  );
-  if (next !== undefined) writeProofKey(store, next.verificationKey);
-}
-
-/**
- * Without a word of it a development chain takes the development key, and any other none.
- * @throws GenesisError on a key that this program does not know, or that proves nothing here
- */
-export function proofKeyFromGenesis(
-  node: GenesisNode,
-  at: {
-    readonly chain: ChainIdentity;
-    readonly keys: readonly ProofKey[];
-    readonly version: number;
-  },
-): string | undefined {
-  const { keys, version } = at;
-  const { dev } = at.chain;
-  const usual = dev
-    ? keys.findLast(({ isDevelopment, since }) => isDevelopment && since <= version)
-    : undefined;
-  const written = node.text(usual?.verificationKey ?? "");
-  if (written === "") return undefined;
-  const key = keys.find(({ verificationKey }) => verificationKey === written);
-  if (key === undefined) return node.refuse("write the hash of a key in circuits/keys");
-  if (!key.isDevelopment || dev) return written;
-  return node.refuse("write a key from a ceremony: anybody can forge proofs under this one");
+  if (version >= 2 && hasCircuit(store, poolCircuit)) {
+    const active = readRegisteredKey(store)?.id ?? "";
+    if (node.text(active) !== active) node.refuse("remove it: app_state.proofkeys sets the key");
+    return;
+  }
+  const { id } = developmentKeyOf(poolCircuit);
+  const written = node.text(block.chain.dev ? id : "");
+  if (written !== "" && written !== id) {
+    node.refuse("remove it, and write the key itself in app_state.proofkeys.keys");
+  }
+  if (written === id && !block.chain.dev) {
+    node.refuse("write a key from a ceremony: anybody can forge proofs under this one");
+  }
+  if (version === 1) store.set(verificationKeyKey, written === "" ? none : bytesFromHex(id));
+  else if (written === id) addDevelopmentKey(store, poolCircuit);
 }

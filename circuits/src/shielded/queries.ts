@@ -3,7 +3,7 @@ import { defineQuery, defineWalkingQuery, type QueryMethod } from "@pyralog/chai
 import { shieldedWires } from "#notes";
 import { readBooks, readTransfer, type StoredTransfer } from "./books.ts";
 import { readParams } from "./params.ts";
-import { readProofKey } from "./proof-key.ts";
+import type { KeyReader } from "./proof-key.ts";
 import { readAnchor } from "./tree.ts";
 import { paramsQueryWires } from "./wire.ts";
 
@@ -15,7 +15,7 @@ const transfersUsual = 100;
 const transfersMax = 1000;
 const transfersPerTurn = 100;
 
-export const shieldedQueries: readonly QueryMethod[] = [
+export const shieldedQueries = (readKey: KeyReader): readonly QueryMethod[] => [
   defineQuery({
     path: path("Params"),
     wires: paramsQueryWires,
@@ -27,18 +27,19 @@ export const shieldedQueries: readonly QueryMethod[] = [
     answer({ store }) {
       const { entered, left, transfers } = readBooks(store);
       const anchor = readAnchor(store);
+      const key = readKey(store);
       return {
         balance: (entered - left).toString(),
         transfers,
         // A block's transfers are under it when the block ends.
         root: anchor.root,
-        verificationKey: readProofKey(store) ?? "",
+        verificationKey: key?.id ?? "",
         gas: readParams(store).gas,
         anchor: anchor.root,
         anchorTransfers: anchor.transfers,
-        provingKeyHash: "",
-        provingKeyUrl: "",
-        developmentKey: false,
+        provingKeyHash: key?.provingKeyHash ?? "",
+        provingKeyUrl: key?.provingKeyUrl ?? "",
+        developmentKey: key?.isDevelopment ?? false,
       };
     },
   }),

@@ -8,7 +8,7 @@ import type { Refusal } from "@pyralog/chain/execution";
  * - `NULLIFIER_SPENT`: one of the notes was spent before.
  * - `GAS_WRONG`: a private transaction has another gas limit than all others.
  * - `FEE_WRONG`: its fee is not in the chain's coin alone.
- * - `POOL_CLOSED`: this chain has no key for proofs.
+ * - `POOL_CLOSED`: this chain has no key for proofs, or a vote has revoked it.
  * - `POOL_FULL`: the tree has no more leaves.
  * - `RECEIVER_INVALID`: an amount without a receiver, a receiver without an amount, or a module.
  * - `PARAMS_INVALID`: parameters under which nobody could work.

@@ -2,8 +2,7 @@
 import { readFileSync } from "node:fs";
 import { hexFromBytes, refused, type Result } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import { KeyError } from "./verifier-error.ts";
-import { keyFromJson, type VerificationKey } from "./verification-key.ts";
+import { KeyError, keyFromFile, type VerificationKey } from "#verification-key";
 
 interface KeyEntry {
   /** Its file beside the manifest. */
@@ -15,7 +14,7 @@ interface KeyEntry {
 
 const manifestFile = new URL("../../keys/manifest.json", import.meta.url);
 
-/** Asked once at start, with the hash that the chain's state names. */
+/** For chains from before the key registry, whose state holds only the key's hash. */
 export function acceptableKey(
   hash: string,
   { isDev, manifest = manifestFile }: { readonly isDev: boolean; readonly manifest?: URL },
@@ -31,10 +30,10 @@ export function acceptableKey(
   if (hexFromBytes(sha256(file)) !== hash) {
     return refused(new KeyError({ code: "KEY_CHANGED", facts: { name, hash } }));
   }
-  return keyFromJson(JSON.parse(new TextDecoder().decode(file)));
+  return keyFromFile(file);
 }
 
-export function readManifest(manifest: URL = manifestFile): readonly KeyEntry[] {
+function readManifest(manifest: URL): readonly KeyEntry[] {
   const { keys }: { readonly keys: readonly KeyEntry[] } = JSON.parse(
     readFileSync(manifest, "utf8"),
   );

@@ -6,9 +6,9 @@
 import { randomBytes } from "node:crypto";
 import { defined, fromBigEndian } from "@pyralog/chain/base";
 import { fieldOrder } from "#notes";
+import type { VerificationKey } from "#verification-key";
 import { littleEndian, type Curve } from "./curve.ts";
 import type { ReadProof } from "./read-proof.ts";
-import type { VerificationKey } from "./verification-key.ts";
 
 /** A key's points in the library's own form. */
 export interface KeyPoints {

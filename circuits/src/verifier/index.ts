@@ -4,6 +4,6 @@
  */
 export { acceptableKey } from "./acceptable-key.ts";
 export { proofBytes, type ProofToCheck } from "./read-proof.ts";
-export { keyFromJson, type VerificationKey } from "./verification-key.ts";
 export { createVerifier, type Verifier } from "./verifier.ts";
-export { KeyError, type KeyErrorCode, type ProofFault } from "./verifier-error.ts";
+export type { ProofFault } from "./proof-fault.ts";
+export { KeyError, keyFromJson, type KeyErrorCode, type VerificationKey } from "#verification-key";

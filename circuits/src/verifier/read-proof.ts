@@ -3,11 +3,13 @@ import { fromBigEndian, ok, refused, type Result } from "@pyralog/chain/base";
 import { isFieldElement } from "#notes";
 import { coordinateBytes, coordinateOrder, type Curve, type Group } from "./curve.ts";
 import { createGroupCheck } from "./subgroup.ts";
-import type { ProofFault } from "./verifier-error.ts";
+import type { ProofFault } from "./proof-fault.ts";
 
 export interface ProofToCheck {
   /** Hash of the verification key. */
   readonly key: string;
+  /** The file of that hash; needed unless the verifier has the key already. */
+  readonly keyFile?: Uint8Array | undefined;
   readonly inputs: readonly bigint[];
   /** A, B and C, big-endian, in the order of EIP-197. */
   readonly proof: Uint8Array;

@@ -1,65 +1,80 @@
 import { refused, type Result } from "@pyralog/chain/base";
-import { acceptableKey, readManifest } from "./acceptable-key.ts";
+import { keyFromFile, keyIdOf, type VerificationKey } from "#verification-key";
+import { acceptableKey } from "./acceptable-key.ts";
 import { loadCurve } from "./curve.ts";
 import { equationHolds, pointsOf, type KeyPoints } from "./equation.ts";
+import type { ProofFault } from "./proof-fault.ts";
 import { createProofReader, type ProofToCheck, type ReadProof } from "./read-proof.ts";
-import type { VerificationKey } from "./verification-key.ts";
-import type { ProofFault } from "./verifier-error.ts";
 
 export interface Verifier {
   /** A verdict for each, the same as if it were checked alone. */
   check(proofs: readonly ProofToCheck[]): Promise<readonly boolean[]>;
   /** Why a proof proves nothing; nothing where it holds. */
   faultOf(proof: ProofToCheck): Promise<ProofFault | undefined>;
+  hasKeyOf(proof: ProofToCheck): boolean;
 }
 
+/** Validating a key costs as much as ten proofs, so the latest ones are cached. */
+const keysCachedMax = 64;
+
 /**
- * With every key of `circuits/keys`, development keys too: which one a chain uses is settled
- * before, by `acceptableKey`. Each check holds the thread for some milliseconds a proof.
+ * A proof's key is one of `given`, the file that comes with the proof, or one of `circuits/keys`.
+ * The chain decides whether it accepts a development key. Each check holds the thread for some
+ * milliseconds a proof.
  */
 export async function createVerifier(
-  keys: ReadonlyMap<string, VerificationKey> = committedKeys(),
+  given: ReadonlyMap<string, VerificationKey> = new Map(),
 ): Promise<Verifier> {
   const curve = await loadCurve();
   const read = createProofReader(curve);
-  const points: ReadonlyMap<string, KeyPoints> = new Map(
-    [...keys].map(([hash, key]) => [hash, pointsOf(key, curve)]),
-  );
-  const readWithKey = (proof: ProofToCheck): Result<ReadProof, ProofFault> => {
-    const key = points.get(proof.key);
-    return key === undefined ? refused("KEY_UNKNOWN") : read(proof, key.ic.length - 1);
+  const cache = new Map<string, KeyPoints>();
+  const pointsFor = (proof: ProofToCheck): KeyPoints | undefined => {
+    if (cache.has(proof.key)) return cache.get(proof.key);
+    const key = given.get(proof.key) ?? loadKey(proof);
+    if (key === undefined) return undefined;
+    if (cache.size >= keysCachedMax) cache.clear();
+    return cache.set(proof.key, pointsOf(key, curve)).get(proof.key);
   };
-  const by = { curve, keys: points };
+  /** Adds the proof's key to `keys`, which outlives any eviction from the cache. */
+  const readWithKey = (proof: ProofToCheck, keys: Keys): Result<ReadProof, ProofFault> => {
+    const key = pointsFor(proof);
+    if (key === undefined) return refused("KEY_UNKNOWN");
+    keys.set(proof.key, key);
+    return read(proof, key.ic.length - 1);
+  };
 
   /** Those that hold. A batch with a false one is halved until it stands alone. */
-  const holding = async (proofs: readonly ReadProof[]): Promise<readonly ReadProof[]> => {
-    if (proofs.length === 0 || (await equationHolds(proofs, by))) return proofs;
+  const holding = async (proofs: ReadProofs, keys: Keys): Promise<ReadProofs> => {
+    if (proofs.length === 0 || (await equationHolds(proofs, { curve, keys }))) return proofs;
     if (proofs.length === 1) return [];
     const half = Math.ceil(proofs.length / 2);
-    return [...(await holding(proofs.slice(0, half))), ...(await holding(proofs.slice(half)))];
+    const first = await holding(proofs.slice(0, half), keys);
+    return [...first, ...(await holding(proofs.slice(half), keys))];
   };
 
   return {
     async check(proofs) {
-      const found = proofs.map(readWithKey);
+      const keys: Keys = new Map();
+      const found = proofs.map((proof) => readWithKey(proof, keys));
       const whole = found.flatMap((result) => (result.kind === "ok" ? [result.value] : []));
-      const good = new Set(await holding(whole));
+      const good = new Set(await holding(whole, keys));
       return found.map((result) => result.kind === "ok" && good.has(result.value));
     },
     async faultOf(proof) {
-      const found = readWithKey(proof);
+      const keys: Keys = new Map();
+      const found = readWithKey(proof, keys);
       if (found.kind === "refused") return found.error;
-      return (await equationHolds([found.value], by)) ? undefined : "NOT_PROVED";
+      return (await equationHolds([found.value], { curve, keys })) ? undefined : "NOT_PROVED";
     },
+    hasKeyOf: (proof) => pointsFor(proof) !== undefined,
   };
 }
 
-function committedKeys(): ReadonlyMap<string, VerificationKey> {
-  return new Map(
-    readManifest().map(({ verificationKey: hash }) => {
-      const key = acceptableKey(hash, { isDev: true });
-      if (key.kind === "refused") throw key.error;
-      return [hash, key.value];
-    }),
-  );
+type Keys = Map<string, KeyPoints>;
+type ReadProofs = readonly ReadProof[];
+
+function loadKey({ key: id, keyFile }: ProofToCheck): VerificationKey | undefined {
+  if (keyFile !== undefined && keyIdOf(keyFile) !== id) return undefined;
+  const key = keyFile === undefined ? acceptableKey(id, { isDev: true }) : keyFromFile(keyFile);
+  return key.kind === "ok" ? key.value : undefined;
 }

@@ -1,5 +1,5 @@
-/** The process that checks proofs: it knows the keys that there are, and nothing of the chain. */
-import { acceptableKey, createVerifier } from "@pyralog/circuits/verifier";
+/** The process that checks proofs: it knows nothing of the chain but what the claims carry. */
+import { createVerifier } from "@pyralog/circuits/verifier";
 import type { ProofClaim } from "#ports";
 import type { ProofAnswer } from "./proof-child.ts";
 
@@ -23,11 +23,10 @@ async function answerTo(claims: readonly ProofClaim[]): Promise<void> {
 async function verdictsOn(claims: readonly ProofClaim[]): Promise<ProofAnswer> {
   try {
     // Other nodes may have a key that this program is too old for: that is no verdict.
-    for (const key of new Set(claims.map((claim) => claim.key))) {
-      const known = acceptableKey(key, { isDev: true });
-      if (known.kind === "refused") return { keyMissing: `${key}: ${known.error.message}` };
-    }
-    return { verdicts: await (await verifier).check(claims) };
+    const loaded = await verifier;
+    const keyless = claims.find((claim) => !loaded.hasKeyOf(claim));
+    if (keyless !== undefined) return { keyMissing: `${keyless.key}: unknown or unreadable` };
+    return { verdicts: await loaded.check(claims) };
   } catch (error) {
     return { error: String(error) };
   }

@@ -102,6 +102,7 @@ describe("pyralogd upgrade plan", () => {
     await planUpgrade({ home, name: "contracts", height: "52" });
     await planUpgrade({ home, name: "shielded", height: "53" });
     await planUpgrade({ home, name: "hardening", height: "54" });
+    await planUpgrade({ home, name: "rollup", height: "55" });
     assertTold(told(), { code: "STATE_DIFFERS", begin: `${begin}compare this file` });
   });
 });

@@ -10,6 +10,8 @@ import {
 } from "@pyralog/chain/execution";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { createAuthModule, createConsensusModule } from "@pyralog/chain/modules";
+import { createProofKeysModule } from "@pyralog/circuits/proof-keys";
+import { createRollupModule } from "@pyralog/circuits/rollup";
 import { createShieldedModule } from "@pyralog/circuits/shielded";
 import { createBankModule, createCoinKeeper } from "@pyralog/governance/bank";
 import { accountKeeper } from "@pyralog/chain/modules";
@@ -17,6 +19,12 @@ import { accountKeeper } from "@pyralog/chain/modules";
 export const authority = bech32FromBytes({ prefix: "pyr", bytes: moduleAddress("gov") });
 
 const govern = message("rule.MsgGovern", { sender: string(1), message: optional(2, anyWire) });
+
+const services = {
+  coins: createCoinKeeper(accountKeeper),
+  isBlocked: () => false,
+  isSendEnabled: () => true,
+};
 
 const types: readonly MessageType[] = [
   ...createAuthModule({ moduleNames: () => [] }).messages,
@@ -26,11 +34,9 @@ const types: readonly MessageType[] = [
     coins: createCoinKeeper(accountKeeper),
     isBlocked: () => false,
   }).messages,
-  ...createShieldedModule({
-    coins: createCoinKeeper(accountKeeper),
-    isBlocked: () => false,
-    isSendEnabled: () => true,
-  }).messages,
+  ...createProofKeysModule().messages,
+  ...createShieldedModule(services).messages,
+  ...createRollupModule(services).messages,
 ];
 
 export const government: Module = {

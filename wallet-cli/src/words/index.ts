@@ -8,6 +8,8 @@ import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
 import { contractSentences } from "./contracts.ts";
 import { govSentences } from "./gov.ts";
+import { proofKeySentences } from "./proof-keys.ts";
+import { rollupSentences } from "./rollup.ts";
 import { fieldsText } from "./unknown.ts";
 import type { Sentence, Speaker } from "./sentence.ts";
 import { shieldedSentences } from "./shielded.ts";
@@ -28,6 +30,8 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...acrossSentences,
     ...contractSentences,
     ...shieldedSentences,
+    ...proofKeySentences,
+    ...rollupSentences,
   ].map((each) => [each.typeUrl, each]),
 );
 

@@ -4,11 +4,12 @@ import { bigEndian, bytesFromHex, concatBytes, latin1FromBytes } from "#base";
 import { sha256 } from "#crypto";
 
 /** Names the question, so that one verdict serves the pool, the proposal and the block. */
-export function createOwedProof({ key, inputs, proof }: Omit<OwedProof, "id">): OwedProof {
+export function createOwedProof(claim: Omit<OwedProof, "id">): OwedProof {
+  const { key, inputs, proof } = claim;
   const values = inputs.map((input) => bigEndian(input, 32));
   const count = bigEndian(BigInt(inputs.length), 4);
   const id = latin1FromBytes(sha256(concatBytes([bytesFromHex(key), count, ...values, proof])));
-  return { id, key, inputs, proof };
+  return { ...claim, id };
 }
 
 /**

@@ -19,6 +19,8 @@ import {
   upgradeKeeper,
 } from "@pyralog/chain/modules";
 import type { Address } from "@pyralog/chain/types";
+import { createProofKeysModule } from "@pyralog/circuits/proof-keys";
+import { createRollupModule } from "@pyralog/circuits/rollup";
 import { createShieldedModule } from "@pyralog/circuits/shielded";
 import { createContractsModule } from "@pyralog/contracts";
 import { createBankModule } from "@pyralog/governance/bank";
@@ -76,11 +78,13 @@ const lines: readonly Line[] = [
     version: 2,
     create: ({ contracts }, version) => createContractsModule(contracts, version),
   },
+  { name: "proofkeys", version: 1, create: createProofKeysModule },
   {
     name: "shielded",
-    version: 1,
-    create: ({ shielded }, version) => createShieldedModule(shielded, { version }),
+    version: 2,
+    create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
+  { name: "rollup", version: 1, create: ({ rollup }) => createRollupModule(rollup) },
 ];
 
 /** What each upgrade brings to chains that began earlier, at the height that each has for it. */
@@ -119,6 +123,14 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["mint", 2],
       ["distribution", 2],
       ["gov", 2],
+    ]),
+  ],
+  [
+    "rollup",
+    new Map([
+      ["proofkeys", 1],
+      ["shielded", 2],
+      ["rollup", 1],
     ]),
   ],
 ]);

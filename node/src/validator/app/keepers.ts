@@ -3,6 +3,7 @@ import { accountKeeper, consensusKeeper, type AcrossServices } from "@pyralog/ch
 import type { ContractServices } from "@pyralog/contracts";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { Address } from "@pyralog/chain/types";
+import type { RollupServices } from "@pyralog/circuits/rollup";
 import type { ShieldedServices } from "@pyralog/circuits/shielded";
 import { createCoinKeeper, isSendEnabled, type BankServices } from "@pyralog/governance/bank";
 import { distributionHooks, type DistributionServices } from "@pyralog/governance/distribution";
@@ -45,6 +46,7 @@ export interface ModuleKeepers {
   readonly across: AcrossServices;
   readonly contracts: ContractServices;
   readonly shielded: ShieldedServices;
+  readonly rollup: RollupServices;
 }
 
 export function keepersOf(others: Others): ModuleKeepers {
@@ -76,5 +78,6 @@ export function keepersOf(others: Others): ModuleKeepers {
     },
     across: { accounts: accountKeeper, coins, clusters: clusterKeeper, isBlocked, isSendEnabled },
     shielded: { coins, isBlocked, isSendEnabled },
+    rollup: { coins, isBlocked, isSendEnabled },
   };
 }

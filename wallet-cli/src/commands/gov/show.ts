@@ -13,6 +13,7 @@ import { displayFromAmount, paragraphs, plain, tableFromRows } from "#render";
 import { bondStatus } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
 import { messageLines } from "./message-lines.ts";
+import { fetchRollupRules } from "./rollup-rules.ts";
 import { idFromText } from "./vote.ts";
 
 const statuses: ReadonlyMap<number, string> = new Map(
@@ -236,17 +237,17 @@ export async function showRules(context: Context): Promise<void> {
     expeditedThreshold: rules.expeditedThreshold,
     vetoThreshold: rules.vetoThreshold,
   };
-  context.output.answer({
-    json,
-    text: tableFromRows(
-      ["rule", "usual", "expedited"],
-      [
-        ["deposit", coins(rules.minDeposit), coins(rules.expeditedMinDeposit)],
-        ["voting", `${json.votingSeconds} s`, `${json.expeditedVotingSeconds} s`],
-        ["threshold", percentOf(rules.threshold), percentOf(rules.expeditedThreshold)],
-        ["quorum", percentOf(rules.quorum), percentOf(rules.quorum)],
-        ["veto", percentOf(rules.vetoThreshold), percentOf(rules.vetoThreshold)],
-      ],
-    ),
-  });
+  const more = await fetchRollupRules(context.rpc, chain);
+  const voting = tableFromRows(
+    ["rule", "usual", "expedited"],
+    [
+      ["deposit", coins(rules.minDeposit), coins(rules.expeditedMinDeposit)],
+      ["voting", `${json.votingSeconds} s`, `${json.expeditedVotingSeconds} s`],
+      ["threshold", percentOf(rules.threshold), percentOf(rules.expeditedThreshold)],
+      ["quorum", percentOf(rules.quorum), percentOf(rules.quorum)],
+      ["veto", percentOf(rules.vetoThreshold), percentOf(rules.vetoThreshold)],
+    ],
+  );
+  const text = [voting, ...more.tables].join("\n\n");
+  context.output.answer({ json: { ...json, ...more.json }, text });
 }

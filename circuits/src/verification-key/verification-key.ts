@@ -4,9 +4,8 @@
  * whole before it is used.
  */
 import { bn254 } from "@noble/curves/bn254.js";
-import { ok, refused, type Result } from "@pyralog/chain/base";
-import { coordinateOrder } from "./curve.ts";
-import { KeyError, type KeyErrorCode } from "./verifier-error.ts";
+import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
+import { KeyError } from "./key-error.ts";
 
 type PointG1 = readonly [x: bigint, y: bigint];
 /** Each coordinate is c0 + c1·i. */
@@ -21,6 +20,16 @@ export interface VerificationKey {
   readonly ic: readonly PointG1[];
 }
 
+/** Reads the bytes of a key's JSON file, with or without a byte-order mark. */
+export function keyFromFile(file: Uint8Array): Result<VerificationKey, KeyError> {
+  try {
+    return keyFromJson(JSON.parse(latin1FromBytes(file).replace(/^\u00EF\u00BB\u00BF/, "")));
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    return refusal("KEY_MALFORMED");
+  }
+}
+
 export function keyFromJson(json: unknown): Result<VerificationKey, KeyError> {
   const key = readKey(json);
   if (key === undefined) return refusal("KEY_MALFORMED");
@@ -28,9 +37,15 @@ export function keyFromJson(json: unknown): Result<VerificationKey, KeyError> {
   return isForgeable(key) ? refusal("KEY_FORGEABLE") : ok(key);
 }
 
-function refusal(code: KeyErrorCode): Result<never, KeyError> {
-  return refused(new KeyError({ code }));
+function refusal(code: keyof typeof reasons): Result<never, KeyError> {
+  return refused(new KeyError({ code, message: reasons[code] }));
 }
+
+const reasons = {
+  KEY_MALFORMED: "not a Groth16 verification key on BN254 in snarkjs's JSON format",
+  KEY_DEGENERATE: "a point of the key is repeated, off its curve or outside its group",
+  KEY_FORGEABLE: "anybody can forge proofs under this key: a ceremony phase had no contribution",
+} as const;
 
 function readKey(json: unknown): VerificationKey | undefined {
   if (typeof json !== "object" || json === null) return undefined;
@@ -42,7 +57,7 @@ function readKey(json: unknown): VerificationKey | undefined {
   );
   const points: readonly unknown[] = listFrom(part("IC"));
   const ic = points.flatMap((point) => [readG1(point) ?? []].filter(isPointG1));
-  const isWhole = ic.length === points.length && ic.length === Number(part("nPublic")) + 1;
+  const isWhole = ic.length === points.length && part("nPublic") === ic.length - 1;
   if (!isWhole || alpha === undefined) return undefined;
   if (beta === undefined || gamma === undefined || delta === undefined) return undefined;
   return { alpha, beta, gamma, delta, ic };
@@ -69,7 +84,7 @@ function readG2(json: unknown): PointG2 | undefined {
 function readCoordinate(json: unknown): bigint | undefined {
   if (typeof json !== "string" || !/^\d{1,78}$/.test(json)) return undefined;
   const value = BigInt(json);
-  return value < coordinateOrder ? value : undefined;
+  return value < bn254.fields.Fp.ORDER ? value : undefined;
 }
 
 function listFrom(json: unknown): readonly unknown[] {
@@ -118,10 +133,12 @@ function isValid(check: () => void): boolean {
 
 /**
  * snarkjs leaves δ at the generator, where γ always is, until somebody contributes. Equal or
- * opposite points share their x.
+ * opposite points share their x. α and β stay at their generators until phase 1 has a contribution.
  */
-function isForgeable({ beta, gamma, delta }: VerificationKey): boolean {
+function isForgeable({ alpha, beta, gamma, delta }: VerificationKey): boolean {
+  if (alpha[0] === bn254.G1.Point.BASE.toAffine().x) return true;
   const places = [beta, gamma, delta].map(([[c0, c1]]) => `${c0},${c1}`);
   const { x } = bn254.G2.Point.BASE.toAffine();
-  return new Set(places).size < 3 || places[2] === `${x.c0},${x.c1}`;
+  const generator = `${x.c0},${x.c1}`;
+  return new Set(places).size < 3 || places[0] === generator || places[2] === generator;
 }

@@ -1,0 +1,27 @@
+/** The activation delay. Outside `dev`, no vote can make it too short to exit in. */
+import { defined } from "@pyralog/chain/base";
+import type { ChainIdentity, Store } from "@pyralog/chain/execution";
+import { paramsWire, type Params } from "#key-wires";
+import { paramsKey } from "./state-keys.ts";
+
+const day = 86_400n;
+const secondsMax = 365n * day;
+
+export function defaultParams({ dev }: ChainIdentity): Params {
+  return { activationSeconds: dev ? 900n : 21n * day };
+}
+
+/** The allowed range, if the delay is outside it. */
+export function rangeMissed(params: Params, { dev }: ChainIdentity): string | undefined {
+  const least = dev ? 5n : 7n * day;
+  const isInRange = params.activationSeconds >= least && params.activationSeconds <= secondsMax;
+  return isInRange ? undefined : `${least} to ${secondsMax}`;
+}
+
+export function readParams(store: Store): Params {
+  return defined(store.read(paramsKey, paramsWire), "genesis sets the registry's parameters");
+}
+
+export function writeParams(store: Store, params: Params): void {
+  store.write(paramsKey, { codec: paramsWire, value: params });
+}

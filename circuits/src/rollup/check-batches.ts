@@ -1,0 +1,169 @@
+/**
+ * All that the chain checks of a submission besides its proofs. It only reads, so it runs before
+ * any proof is verified, and again when the message executes.
+ */
+import { equalBytes, fromBigEndian, latin1FromBytes } from "@pyralog/chain/base";
+import type { Context } from "@pyralog/chain/execution";
+import { createAddress, type Address } from "@pyralog/chain/types";
+import { accountsMax, decodeBatch, operationBytesMax, type Operation } from "#accounts";
+import type { QueueEntry } from "#rollup-wires";
+import { requirePayable, type RollupServices } from "./escrow.ts";
+import type { Submission, SubmittedBatch } from "./messages.ts";
+import { readParams } from "./params.ts";
+import { findEntry, ownerOf } from "./queue.ts";
+import { Accounts, balanceChangeOf, requireOpen, type Rollup } from "./records.ts";
+import { refusal } from "./refusals.ts";
+
+export interface CheckedBatch extends SubmittedBatch {
+  readonly operations: readonly Operation[];
+  /** The queue entries that it takes. */
+  readonly entries: readonly QueueEntry[];
+  readonly payouts: readonly { readonly owner: Address; readonly amount: bigint }[];
+}
+
+interface CheckedSubmission {
+  /** Before the first batch. */
+  readonly rollup: Rollup;
+  readonly batches: readonly CheckedBatch[];
+}
+
+/** Decoding an operation, and its share of the public inputs. */
+const operationGas = 2500;
+const second = 1_000_000_000n;
+
+/** @throws TxError */
+export function checkBatches(
+  context: Context,
+  { submission, services }: { readonly submission: Submission; readonly services: RollupServices },
+): CheckedSubmission {
+  const rollup = requireOpen(context.store, submission.rollupId);
+  const { firstBatch, oldRoot } = submission;
+  if (firstBatch !== rollup.batches) {
+    throw refusal("BATCH_STALE", `the next batch is ${rollup.batches}, not ${firstBatch}`);
+  }
+  if (oldRoot !== fromBigEndian(rollup.root)) {
+    throw refusal("BATCH_STALE", "it starts from another root");
+  }
+  requirePayable(context, { services, address: submission.feeReceiver });
+  const checker = new BatchChecker(context, { rollup, services });
+  return { rollup, batches: submission.batches.map((batch) => checker.check(batch)) };
+}
+
+/** Tracks what the earlier batches of the submission will have changed. */
+class BatchChecker {
+  readonly #context: Context;
+  readonly #services: RollupServices;
+  readonly #rollup: Rollup;
+  readonly #accounts: Accounts;
+  readonly #opened: Address[] = [];
+  readonly #openedOwners = new Set<string>();
+  #head: bigint;
+  #balances: bigint;
+
+  constructor(
+    context: Context,
+    of: { readonly rollup: Rollup; readonly services: RollupServices },
+  ) {
+    this.#context = context;
+    this.#services = of.services;
+    this.#rollup = of.rollup;
+    this.#accounts = new Accounts(context.store, of.rollup.id);
+    this.#head = of.rollup.queueHead;
+    this.#balances = of.rollup.balances;
+  }
+
+  check(batch: SubmittedBatch): CheckedBatch {
+    const operations = this.#decode(batch.data);
+    const entries: QueueEntry[] = [];
+    const payouts: CheckedBatch["payouts"][number][] = [];
+    for (const [at, operation] of operations.entries()) {
+      this.#checkAccounts(operation);
+      if (operation.kind === "deposit" || operation.kind === "forcedExit") {
+        if (at > entries.length) throw refusal("BATCH_INVALID", "queue entries must come first");
+        entries.push(this.#take(operation));
+      }
+      if (operation.kind === "withdrawal" || operation.kind === "forcedExit") {
+        payouts.push({ owner: this.#ownerAt(operation.from), amount: operation.amount });
+      }
+      this.#balances += balanceChangeOf(operation);
+      if (this.#balances < 0n) throw refusal("ESCROW_EXCEEDED");
+    }
+    if (entries.length < this.#rollup.batchSize) this.#refuseSkipping();
+    return { ...batch, operations, entries, payouts };
+  }
+
+  #decode(data: Uint8Array): readonly Operation[] {
+    const { batchSize } = this.#rollup;
+    const tooLarge = `a batch has at most ${batchSize} operations`;
+    if (data.length === 0) throw refusal("BATCH_INVALID", "the batch holds only padding");
+    if (data.length > batchSize * operationBytesMax) throw refusal("BATCH_INVALID", tooLarge);
+    const decoded = decodeBatch(data);
+    if (decoded.kind === "refused") throw refusal("BATCH_INVALID", decoded.error.message);
+    if (decoded.value.length > batchSize) throw refusal("BATCH_INVALID", tooLarge);
+    this.#context.gas.consume(operationGas * decoded.value.length, "rollup operations");
+    return decoded.value;
+  }
+
+  #checkAccounts(operation: Operation): void {
+    const count = this.#rollup.accounts + this.#opened.length;
+    if ("from" in operation && operation.from >= count) throw noAccount(operation.from);
+    if (!("to" in operation)) return;
+    if (operation.opens === undefined) {
+      if (operation.to >= count) throw noAccount(operation.to);
+      return;
+    }
+    const owner = createAddress(operation.opens);
+    const name = latin1FromBytes(owner);
+    const isKnown = this.#openedOwners.has(name) || this.#accounts.indexOf(owner) !== undefined;
+    if (isKnown || operation.to !== count) {
+      throw refusal("BATCH_INVALID", "a new account has the next index, and a new owner");
+    }
+    // A deposit was checked when it was queued, and the tree reserves room for it.
+    if (operation.kind === "transfer") {
+      requirePayable(this.#context, { services: this.#services, address: owner });
+      if (count >= accountsMax) throw refusal("ROLLUP_FULL", `the rollup has ${count} accounts`);
+    }
+    this.#opened.push(owner);
+    this.#openedOwners.add(name);
+  }
+
+  #ownerAt(index: number): Address {
+    const owner = this.#opened[index - this.#rollup.accounts] ?? this.#accounts.ownerOf(index);
+    if (owner === undefined) throw noAccount(index);
+    return owner;
+  }
+
+  #take(operation: Extract<Operation, { readonly kind: "deposit" | "forcedExit" }>): QueueEntry {
+    const entry = this.#next();
+    if (entry === undefined) throw refusal("BATCH_INVALID", "the queue has no such entry");
+    const isDeposit = operation.kind === "deposit";
+    const owner = this.#ownerAt(isDeposit ? operation.to : operation.from);
+    const isSame = isDeposit
+      ? !entry.forcedExit &&
+        operation.amount === BigInt(entry.amount) &&
+        operation.keyHash === fromBigEndian(entry.keyHash)
+      : entry.forcedExit;
+    if (!isSame || !equalBytes(owner, ownerOf(this.#context, entry))) {
+      throw refusal("BATCH_INVALID", `an operation differs from queue entry ${entry.index}`);
+    }
+    this.#head++;
+    return entry;
+  }
+
+  #refuseSkipping(): void {
+    const { store, block } = this.#context;
+    const entry = this.#next();
+    if (entry === undefined) return;
+    const { inclusionSeconds } = readParams(store);
+    if (block.time - entry.time < inclusionSeconds * second) return;
+    throw refusal("QUEUE_SKIPPED", `entry ${entry.index} is older than ${inclusionSeconds} s`);
+  }
+
+  #next(): QueueEntry | undefined {
+    return findEntry(this.#context.store, { rollup: this.#rollup, index: this.#head });
+  }
+}
+
+function noAccount(index: number): Error {
+  return refusal("BATCH_INVALID", `there is no account ${index}`);
+}

@@ -1,0 +1,161 @@
+/**
+ * The rollups in the genesis document. Deadlines start afresh: signatures and proofs in progress
+ * were bound to the old chain's id.
+ */
+import { emptyBytes } from "@pyralog/chain/base";
+import { GenesisNode, type Context } from "@pyralog/chain/execution";
+import { batchSizeDefault, decodeBatch, operationsMax, type Operation } from "#accounts";
+import { rollupCircuit } from "#key-wires";
+import { fieldFromBytes } from "#notes";
+import { activeKeyId, addDevelopmentKey, findKey, hasCircuit } from "#proof-keys";
+import { hasRoomFor, type RollupServices } from "./escrow.ts";
+import { unowned } from "./invariants.ts";
+import { emptyRollup, liveRollupsMax } from "./lifecycle.ts";
+import { paramsFromGenesis, writeParams } from "./params.ts";
+import { append, restartDeadline } from "./queue.ts";
+import {
+  Accounts,
+  addRollup,
+  amountCodec,
+  balanceChangeOf,
+  countRollups,
+  liveRollups,
+  writeBatch,
+  type Rollup,
+} from "./records.ts";
+import { exitKey, exitQueuedKey } from "./state-keys.ts";
+
+/** An item of one of a rollup's lists, and the rollup so far. */
+interface Item {
+  readonly rollup: Rollup;
+  readonly node: GenesisNode;
+}
+
+/** A `dev` chain has one open rollup by default, also when an upgrade adds this module. */
+export function initGenesis(
+  context: Context,
+  { genesis, services }: { readonly genesis: GenesisNode; readonly services: RollupServices },
+): void {
+  const { store, block } = context;
+  writeParams(store, paramsFromGenesis(genesis.at("params"), block.chain));
+  const written = genesis.at("rollups");
+  const isDefault = written.isAbsent && block.chain.dev;
+  const rollups = isDefault ? new GenesisNode(written.path, [{}]) : written;
+  for (const node of rollups.items()) addRollup(store, rollupFrom(context, node));
+  if (liveRollups(store).length > liveRollupsMax) {
+    written.refuse(`write at most ${liveRollupsMax} open rollups`);
+  }
+  // An upgrade has no section, and the module's account may hold something already.
+  if (genesis.isAbsent) return;
+  const missing = genesis.at("unowned").amount(0n) - unowned(context, services.coins);
+  if (missing !== 0n) {
+    const fact = missing > 0n ? `${missing} too little` : `${-missing} too much`;
+    written.refuse(`write the rollups as they were exported: the module's account holds ${fact}`);
+  }
+}
+
+function rollupFrom(context: Context, node: GenesisNode): Rollup {
+  let rollup = headerFrom(context, node);
+  for (const item of node.at("batches").items()) rollup = addBatch(context, { rollup, node: item });
+  for (const item of node.at("queue").items()) rollup = addEntry(context, { rollup, node: item });
+  for (const item of node.at("exits").items()) rollup = addExit(context, { rollup, node: item });
+  if (rollup.balances < 0n) node.refuse("write no more payouts than deposits");
+  if (!hasRoomFor(rollup, rollup.balances)) node.refuse("write balances below 2^128");
+  return restartDeadline(context, { ...rollup, escrow: rollup.balances + rollup.queued });
+}
+
+function headerFrom({ store, block }: Context, node: GenesisNode): Rollup {
+  const batchSize = Number(node.at("batch_size").whole(BigInt(batchSizeDefault)));
+  if (batchSize < 1 || batchSize > operationsMax) {
+    node.at("batch_size").refuse(`write 1 to ${operationsMax}`);
+  }
+  const circuit = rollupCircuit(batchSize);
+  if (block.chain.dev && batchSize === batchSizeDefault && !hasCircuit(store, circuit)) {
+    addDevelopmentKey(store, circuit);
+  }
+  const frozen = node.at("frozen").flag(false);
+  const keyId = node.at("key_id").text(activeKeyId(store, circuit) ?? "");
+  const key = findKey(store, keyId);
+  if (key?.key.circuit !== circuit || (key.revoked && !frozen)) {
+    node.at("key_id").refuse(`write a key for ${circuit} in app_state.proofkeys.keys`);
+  }
+  const queueHead = node.at("queue_head").whole(0n);
+  return {
+    ...emptyRollup({ id: countRollups(store) + 1n, batchSize, keyId }),
+    frozen,
+    queueHead,
+    queueTail: queueHead,
+    nextKeyId: node.at("next_key_id").text(""),
+    nextKeyFrom: node.at("next_key_from").whole(0n),
+  };
+}
+
+function addBatch({ store }: Context, { rollup, node }: Item): Rollup {
+  const { id, batches: number } = rollup;
+  const data = node.at("data").bytes();
+  const decoded = decodeBatch(data);
+  const operations = decoded.kind === "ok" ? decoded.value : [];
+  const accounts = accountsAfter(operations, rollup.accounts);
+  if (operations.length === 0 || accounts === undefined) {
+    return node.at("data").refuse("write the batches as they were exported, in order");
+  }
+  const root = fieldFrom(node.at("root"));
+  const [height, time] = [node.at("height").whole(0n), node.at("time").whole(0n)];
+  writeBatch(store, { id, batch: { number, height, time, data, root }, operations });
+  const balances = operations.reduce((sum, each) => sum + balanceChangeOf(each), rollup.balances);
+  return { ...rollup, root, batches: number + 1n, accounts, balances };
+}
+
+/** Returns undefined if an operation names an account that does not exist. */
+function accountsAfter(operations: readonly Operation[], before: number): number | undefined {
+  let count = before;
+  for (const operation of operations) {
+    if ("from" in operation && operation.from >= count) return undefined;
+    if (!("to" in operation)) continue;
+    const isValid = operation.opens === undefined ? operation.to < count : operation.to === count++;
+    if (!isValid) return undefined;
+  }
+  return count;
+}
+
+function addEntry(context: Context, { rollup, node }: Item): Rollup {
+  const { store, block } = context;
+  const forcedExit = node.at("forced_exit").flag(false);
+  const owner = block.addresses.fromGenesis(node.at("owner"));
+  const hasAccount = new Accounts(store, rollup.id).indexOf(owner) !== undefined;
+  if (forcedExit && (!hasAccount || store.has(exitQueuedKey(rollup.id, owner)))) {
+    node.at("owner").refuse("write at most one forced exit for each account");
+  }
+  const amount = forcedExit ? 0n : node.at("amount").amount();
+  if (!forcedExit && !hasRoomFor(rollup, rollup.balances + rollup.queued + amount)) {
+    node.at("amount").refuse("write an escrow below 2^128");
+  }
+  const entry = {
+    index: rollup.queueTail,
+    forcedExit,
+    owner: block.addresses.text(owner),
+    amount: amount.toString(),
+    keyHash: forcedExit ? emptyBytes : fieldFrom(node.at("key_hash")),
+    fee: node.at("fee").amount().toString(),
+    time: node.at("time").whole(0n),
+  };
+  return append(context, { rollup, entry });
+}
+
+function addExit({ store, block }: Context, { rollup, node }: Item): Rollup {
+  const owner = block.addresses.fromGenesis(node.at("owner"));
+  const key = exitKey(rollup.id, owner);
+  const hasAccount = new Accounts(store, rollup.id).indexOf(owner) !== undefined;
+  if (!rollup.frozen || !hasAccount || store.has(key)) {
+    node.at("owner").refuse("write at most one exit for each account of a frozen rollup");
+  }
+  const amount = node.at("amount").amount();
+  store.write(key, { codec: amountCodec, value: amount });
+  return { ...rollup, balances: rollup.balances - amount };
+}
+
+function fieldFrom(node: GenesisNode): Uint8Array {
+  const bytes = node.bytes();
+  const isValid = fieldFromBytes(bytes) !== undefined;
+  return isValid ? bytes : node.refuse("write 32 bytes below the field's order");
+}

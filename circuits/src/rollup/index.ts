@@ -1,0 +1,35 @@
+/**
+ * The rollup on chain: for each rollup id a root, an escrow, a queue of deposits and forced exits,
+ * and the data of all batches. Proofs are verified elsewhere. If the queue stalls, the root is
+ * frozen and every account exits by Merkle path, as in Loopring 3.
+ */
+import type { Module } from "@pyralog/chain/execution";
+import type { RollupServices } from "./escrow.ts";
+import { exportGenesis } from "./export.ts";
+import { initGenesis } from "./genesis.ts";
+import { rollupMessages } from "./handler.ts";
+import { rollupInvariants } from "./invariants.ts";
+import { advanceDeadlines, maintainRollups } from "./lifecycle.ts";
+import { rollupQueries } from "./queries.ts";
+
+export type { RollupServices } from "./escrow.ts";
+
+export function createRollupModule(services: RollupServices): Module {
+  return {
+    name: "rollup",
+    messages: rollupMessages(services),
+    queries: rollupQueries,
+    accounts: [{ name: "rollup", permissions: [] }],
+    invariants: rollupInvariants(services.coins),
+    initGenesis(context, genesis) {
+      initGenesis(context, { genesis, services });
+      return [];
+    },
+    exportGenesis: (context) => exportGenesis(context, services.coins),
+    beginBlock: advanceDeadlines,
+    *endBlock(context) {
+      yield* maintainRollups(context, services);
+      return [];
+    },
+  };
+}

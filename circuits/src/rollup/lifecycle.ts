@@ -1,0 +1,156 @@
+/** Opening and freezing a rollup, exits from a frozen one, and the work of every block. */
+import { defined, fromBigEndian, type Work } from "@pyralog/chain/base";
+import type { Context } from "@pyralog/chain/execution";
+import { emptyRoot, isAccountInTree } from "#accounts";
+import { rollupCircuit } from "#key-wires";
+import { bytesFromField } from "#notes";
+import { activeKeyId, advance, findKey, secondsLeftOf } from "#proof-keys";
+import { payOut, type RollupServices } from "./escrow.ts";
+import type { Exit } from "./messages.ts";
+import { readParams } from "./params.ts";
+import { findEntry, ownerOf, removeHead, restartDeadline, valueOf } from "./queue.ts";
+import {
+  Accounts,
+  addRollup,
+  amountCodec,
+  countRollups,
+  liveRollups,
+  requireOpen,
+  requireRollup,
+  writeRollup,
+  type Rollup,
+} from "./records.ts";
+import { refusal } from "./refusals.ts";
+import { exitKey, liveKey } from "./state-keys.ts";
+
+/** Together they bound the work of a block. */
+export const liveRollupsMax = 16;
+const refundsPerBlock = 64;
+/** Eight Poseidon hashes in `bigint`. */
+const pathGas = 5_000_000;
+
+export function emptyRollup(of: Pick<Rollup, "id" | "batchSize" | "keyId">): Rollup {
+  const counts = { batches: 0n, accounts: 0, queueHead: 0n, queueTail: 0n };
+  const amounts = { balances: 0n, queued: 0n, escrow: 0n };
+  const status = { frozen: false, deadline: undefined, nextKeyId: "", nextKeyFrom: 0n };
+  return { ...of, root: bytesFromField(emptyRoot), ...counts, ...amounts, ...status };
+}
+
+/** @throws TxError `KEY_MISSING`, `ROLLUP_FULL` */
+export function openRollup({ store, events }: Context, batchSize: number): void {
+  const keyId = activeKeyId(store, rollupCircuit(batchSize));
+  if (keyId === undefined) throw refusal("KEY_MISSING", rollupCircuit(batchSize));
+  if (liveRollups(store).length >= liveRollupsMax) {
+    throw refusal("ROLLUP_FULL", `${liveRollupsMax} rollups are open`);
+  }
+  const id = countRollups(store) + 1n;
+  addRollup(store, emptyRollup({ id, batchSize, keyId }));
+  const told = { rollup_id: id.toString(), batch_size: batchSize.toString(), key_id: keyId };
+  events.emit("rollup_open", told);
+}
+
+/** @throws TxError `NOT_OVERDUE` */
+export function freezeOverdue(context: Context, id: bigint): void {
+  const rollup = requireOpen(context.store, id);
+  const { deadline } = rollup;
+  if (deadline === undefined) throw refusal("NOT_OVERDUE", "it is empty; force an exit first");
+  if (deadline.left > 0n) throw refusal("NOT_OVERDUE", `${secondsLeftOf(deadline)} s are left`);
+  writeRollup(context.store, freeze(context, { rollup, reason: "overdue" }));
+}
+
+function freeze(
+  { events }: Context,
+  { rollup, reason }: { readonly rollup: Rollup; readonly reason: string },
+): Rollup {
+  events.emit("rollup_freeze", { rollup_id: rollup.id.toString(), reason });
+  return { ...rollup, frozen: true, deadline: undefined, nextKeyId: "", nextKeyFrom: 0n };
+}
+
+/** @throws TxError */
+export function exitAccount(
+  context: Context,
+  { rollupId: id, account, path, services }: Exit & { readonly services: RollupServices },
+): void {
+  const { store, block, gas, events } = context;
+  const { owner: address, balance: amount } = account;
+  const rollup = requireRollup(store, id);
+  if (!rollup.frozen) throw refusal("NOT_FROZEN");
+  const index = new Accounts(store, id).indexOf(address);
+  if (index === undefined) throw refusal("ACCOUNT_UNKNOWN");
+  if (store.has(exitKey(id, address))) throw refusal("ALREADY_EXITED");
+  gas.consume(pathGas, "Merkle path");
+  const root = fromBigEndian(rollup.root);
+  if (!isAccountInTree({ root, index, account, path })) throw refusal("PATH_INVALID");
+  if (amount > rollup.balances) throw refusal("ESCROW_EXCEEDED");
+  store.write(exitKey(id, address), { codec: amountCodec, value: amount });
+  const paid = payOut(context, { services, rollup, address, amount });
+  writeRollup(store, { ...paid, balances: rollup.balances - amount });
+  const owner = block.addresses.text(address);
+  events.emit("rollup_exit", { rollup_id: id.toString(), owner, amount: amount.toString() });
+}
+
+/** @yields a pause */
+export function* advanceDeadlines({ store, block }: Context): Work<void> {
+  for (const rollup of liveRollups(store)) {
+    if (rollup.deadline === undefined || rollup.deadline.left === 0n) continue;
+    const period = { now: block.time, seconds: readParams(store).deadlineSeconds };
+    writeRollup(store, { ...rollup, deadline: advance(rollup.deadline, period) });
+    yield undefined;
+  }
+}
+
+/**
+ * Runs after governance, so a revocation freezes its rollups in the block of the vote.
+ * @yields a pause
+ */
+export function* maintainRollups(context: Context, services: RollupServices): Work<void> {
+  for (const before of liveRollups(context.store)) {
+    context.attempt(`rollup ${before.id}`, () => {
+      const keyed = before.frozen ? before : followKey(context, before);
+      const rollup = keyed.frozen ? refund(context, { rollup: keyed, services }) : keyed;
+      if (rollup !== before) writeRollup(context.store, rollup);
+    });
+    yield undefined;
+  }
+}
+
+/**
+ * A replacement takes over only once the entries queued before its activation are settled, so
+ * whoever asked to exit during the delay is paid under the old key, however long the queue is.
+ */
+function followKey(context: Context, before: Rollup): Rollup {
+  const { store, events } = context;
+  const active = activeKeyId(store, rollupCircuit(before.batchSize));
+  if (active === before.keyId && before.nextKeyId === "") return before;
+  if (defined(findKey(store, before.keyId), "keys are kept").revoked) {
+    return freeze(context, { rollup: before, reason: "key_revoked" });
+  }
+  const settled = { ...before, nextKeyId: "", nextKeyFrom: 0n };
+  if (active === undefined || active === before.keyId) {
+    return before.nextKeyId === "" ? before : settled;
+  }
+  const isNew = active !== before.nextKeyId;
+  const rollup = isNew ? { ...before, nextKeyId: active, nextKeyFrom: before.queueTail } : before;
+  if (rollup.queueHead < rollup.nextKeyFrom) return rollup;
+  events.emit("rollup_key", { rollup_id: rollup.id.toString(), key_id: active });
+  return restartDeadline(context, { ...settled, keyId: active });
+}
+
+function refund(
+  context: Context,
+  of: { readonly rollup: Rollup; readonly services: RollupServices },
+): Rollup {
+  const { store, events } = context;
+  let { rollup } = of;
+  for (let count = 0; count < refundsPerBlock; count++) {
+    const entry = findEntry(store, { rollup, index: rollup.queueHead });
+    if (entry === undefined) break;
+    const [address, amount] = [ownerOf(context, entry), valueOf(entry)];
+    rollup = removeHead(context, { rollup, entry });
+    rollup = payOut(context, { services: of.services, rollup, address, amount });
+    const told = { rollup_id: rollup.id.toString(), owner: entry.owner };
+    events.emit("rollup_refund", { ...told, amount: amount.toString() });
+  }
+  if (rollup.queueHead === rollup.queueTail) store.delete(liveKey(rollup.id));
+  return rollup;
+}

@@ -1,0 +1,93 @@
+/**
+ * The rollups' parameters. The ranges keep a vote from freezing an honest rollup with a short
+ * deadline, and from blocking exits with a long one or with a high fee.
+ */
+import { defined } from "@pyralog/chain/base";
+import {
+  amountFromText,
+  type ChainIdentity,
+  type GenesisNode,
+  type Store,
+} from "@pyralog/chain/execution";
+import type { JsonObject } from "@pyralog/chain/types";
+import { queueRoom } from "#accounts";
+import { paramsWire, type Params } from "#rollup-wires";
+import { refusal } from "./refusals.ts";
+import { paramsKey } from "./state-keys.ts";
+
+interface Range {
+  /** In genesis. */
+  readonly field: string;
+  readonly usual: bigint;
+  readonly least: bigint;
+  readonly most: bigint;
+}
+
+const hour = 3600n;
+const day = 24n * hour;
+const names = ["deadlineSeconds", "inclusionSeconds", "queueMax", "queueFee", "proofGas"] as const;
+
+function rangesOf({ dev }: ChainIdentity): Readonly<Record<keyof Params, Range>> {
+  return {
+    deadlineSeconds: {
+      field: "deadline_seconds",
+      usual: dev ? 600n : 7n * day,
+      least: dev ? 5n : day,
+      most: 30n * day,
+    },
+    inclusionSeconds: {
+      field: "inclusion_seconds",
+      usual: dev ? 120n : hour / 2n,
+      least: dev ? 1n : 300n,
+      most: 6n * hour,
+    },
+    queueMax: { field: "queue_max", usual: 256n, least: 1n, most: BigInt(queueRoom) },
+    queueFee: { field: "queue_fee", usual: 10n ** (dev ? 14n : 15n), least: 1n, most: 10n ** 18n },
+    proofGas: { field: "proof_gas", usual: 3_000_000n, least: 1_000_000n, most: 6_000_000n },
+  };
+}
+
+export function readParams(store: Store): Params {
+  return defined(store.read(paramsKey, paramsWire), "genesis sets the rollup's parameters");
+}
+
+export function writeParams(store: Store, params: Params): void {
+  store.write(paramsKey, { codec: paramsWire, value: params });
+}
+
+/** @throws TxError `PARAMS_INVALID` */
+export function checkParams(params: Params, chain: ChainIdentity): Params {
+  return paramsOf(chain, ({ field, least, most }, name) => {
+    const value = amountFromText(String(params[name]));
+    if (value !== undefined && value >= least && value <= most) return value;
+    throw refusal("PARAMS_INVALID", `${field} must be ${least} to ${most}`);
+  });
+}
+
+export function paramsFromGenesis(node: GenesisNode, chain: ChainIdentity): Params {
+  return paramsOf(chain, ({ field, usual, least, most }) => {
+    const value = node.at(field).whole(usual);
+    if (value >= least && value <= most) return value;
+    return node.at(field).refuse(`write ${least} to ${most}`);
+  });
+}
+
+function paramsOf(
+  chain: ChainIdentity,
+  read: (range: Range, name: keyof Params) => bigint,
+): Params {
+  const ranges = rangesOf(chain);
+  const value = (name: keyof Params): bigint => read(ranges[name], name);
+  return {
+    deadlineSeconds: value("deadlineSeconds"),
+    inclusionSeconds: value("inclusionSeconds"),
+    queueMax: value("queueMax"),
+    queueFee: value("queueFee").toString(),
+    proofGas: value("proofGas"),
+  };
+}
+
+export function paramsToJson(params: Params, chain: ChainIdentity): JsonObject {
+  const ranges = rangesOf(chain);
+  return Object.fromEntries(names.map((name) => [ranges[name].field, String(params[name])]));
+}

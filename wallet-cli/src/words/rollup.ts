@@ -1,0 +1,50 @@
+import { amountFromText } from "@pyralog/chain/execution";
+import * as wires from "@pyralog/circuits/rollup-wires";
+import { sentence, type Sentence, type Speaker } from "./sentence.ts";
+
+/** A rollup holds the chain's own coin alone. */
+function coins(text: string, speaker: Speaker): string {
+  const amount = amountFromText(text);
+  return amount === undefined ? "an invalid amount" : speaker.amount({ denom: "apyr", amount });
+}
+
+export const rollupSentences: readonly Sentence[] = [
+  sentence(
+    wires.depositWire,
+    ({ amount, rollupId, feeMax }, speaker) =>
+      `deposits ${coins(amount, speaker)} into rollup ${rollupId} and registers a signing key, ` +
+      `for a queue fee of at most ${coins(feeMax, speaker)}`,
+  ),
+  sentence(
+    wires.forceExitWire,
+    ({ rollupId, feeMax }, speaker) =>
+      `forces the withdrawal of the whole balance from rollup ${rollupId}, ` +
+      `for a queue fee of at most ${coins(feeMax, speaker)}`,
+  ),
+  sentence(
+    wires.submitBatchesWire,
+    ({ rollupId, firstBatch, batches, feeReceiver }) =>
+      `submits ${batches.length} proved ${batches.length === 1 ? "batch" : "batches"} to rollup ` +
+      `${rollupId} from number ${firstBatch}, whose fees go to ${feeReceiver}`,
+  ),
+  sentence(
+    wires.freezeWire,
+    ({ rollupId }) => `freezes rollup ${rollupId} for good, because its queue is overdue`,
+  ),
+  sentence(
+    wires.exitWire,
+    ({ rollupId, owner, balance }, speaker) =>
+      `takes ${coins(balance, speaker)} out of the frozen rollup ${rollupId} for ${owner}`,
+  ),
+  sentence(
+    wires.openRollupWire,
+    ({ batchSize }) => `opens a new rollup with batches of ${batchSize} operations`,
+  ),
+  sentence(
+    wires.updateParamsWire,
+    ({ params }, speaker) =>
+      `changes the parameters of rollups: a deadline of ${params.deadlineSeconds} s, ` +
+      `inclusion after ${params.inclusionSeconds} s, a queue of ${params.queueMax}, ` +
+      `a queue fee of ${coins(params.queueFee, speaker)}, and ${params.proofGas} gas a proof`,
+  ),
+];
