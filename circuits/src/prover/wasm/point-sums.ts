@@ -16,10 +16,29 @@ export function sumOfProducts(
 ): Uint8Array {
   const sum = new PointSum(new WasmGroup(curve, of.group));
   try {
-    return sum.run(of.points, of.numbers);
+    return sum.run(...withoutInfinity(of, curve[of.group].gAffine.length));
   } finally {
     sum.free();
   }
+}
+
+/** A third of a key's B points are at infinity: their signals are in no second factor. */
+function withoutInfinity(
+  { points, numbers }: { readonly points: Uint8Array; readonly numbers: Uint8Array },
+  pointBytes: number,
+): readonly [points: Uint8Array, numbers: Uint8Array] {
+  const count = points.length / pointBytes;
+  if (numbers.length !== count * numberBytes) throw new RangeError("a number for each point");
+  const kept = { points: new Uint8Array(points), numbers: new Uint8Array(numbers) };
+  let length = 0;
+  for (let index = 0; index < count; index++) {
+    const [start, end] = [index * pointBytes, (index + 1) * pointBytes];
+    if (kept.points.subarray(start, end).every((byte) => byte === 0)) continue;
+    kept.points.copyWithin(length * pointBytes, start, end);
+    kept.numbers.copyWithin(length * numberBytes, index * numberBytes, (index + 1) * numberBytes);
+    length++;
+  }
+  return [kept.points.subarray(0, length * pointBytes), kept.numbers.subarray(0, length * numberBytes)];
 }
 
 /** Addresses of the points in each bucket, one bucket after the other. */
@@ -45,8 +64,7 @@ class PointSum {
 
   run(points: Uint8Array, numbers: Uint8Array): Uint8Array {
     const count = points.length / this.#group.affineBytes;
-    if (numbers.length !== count * numberBytes) throw new RangeError("a number for each point");
-    const bits = Math.max(2, Math.floor(Math.log2(count + 1)) - 4);
+    const bits = Math.min(Math.max(2, Math.round(Math.log2(count + 1)) - 4), 16);
     const bucketCount = 2 ** (bits - 1);
     const room = this.#makeRoom(count, bucketCount);
     this.#group.u8.set(points, room.points);
@@ -96,7 +114,8 @@ class PointSum {
     }
     const next = starts.slice();
     const addresses = new Uint32Array(digits.length);
-    for (const [index, digit] of digits.entries()) {
+    for (let index = 0; index < digits.length; index++) {
+      const digit = digits[index] ?? 0;
       if (digit === 0) continue;
       const bucket = Math.abs(digit) - 1;
       const at = next[bucket] ?? 0;
@@ -113,7 +132,8 @@ class PointSum {
     let free = sums;
     for (;;) {
       let word = pairs / 4;
-      for (const [bucket, length] of lengths.entries()) {
+      for (let bucket = 0; bucket < lengths.length; bucket++) {
+        const length = lengths[bucket] ?? 0;
         const start = starts[bucket] ?? 0;
         const half = Math.floor(length / 2);
         for (let pair = 0; pair < half; pair++) {

@@ -13,7 +13,7 @@ export function signedDigits(numbers: Uint8Array, bits: number): readonly Int32A
   return Array.from({ length: windows }, (_, window) => {
     const digits = new Int32Array(count);
     for (let index = 0; index < count; index++) {
-      const plain = bitsAt(numbers, { index, from: window * bits }) % base;
+      const plain = bitsAt(numbers, { index, from: window * bits }) & (base - 1);
       const digit = plain + (carries[index] ?? 0);
       const isBeyond = digit > base / 2;
       digits[index] = isBeyond ? digit - base : digit;

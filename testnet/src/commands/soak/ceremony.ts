@@ -71,11 +71,11 @@ async function openPhase2(chain: SoloChain, folder: string): Promise<void> {
 async function voteAndPay(chain: SoloChain, folder: string): Promise<void> {
   await chain.start();
   await chain.wallet("keys", "new", "bob");
-  const operator = ["--from", "operator"];
-  const deposit = ["shield", "deposit", "10pyr", ...operator];
+  const founder = ["--from", "founder"];
+  const deposit = ["shield", "deposit", "10pyr", ...founder];
   await assert.rejects(chain.wallet(...deposit), /POOL_CLOSED/);
-  await chain.wallet("gov", "propose", join(folder, "proposal.json"), ...operator);
-  await chain.wallet("gov", "vote", "1", "yes", ...operator);
+  await chain.wallet("gov", "propose", join(folder, "proposal.json"), ...founder);
+  await chain.wallet("gov", "vote", "1", "yes", ...founder);
   let status = "voting";
   while (/voting/i.test(status)) {
     await sleep(2000);
@@ -83,10 +83,10 @@ async function voteAndPay(chain: SoloChain, folder: string): Promise<void> {
   }
   assert.match(status, /passed/i);
   await chain.wallet(...deposit);
-  await chain.wallet("shield", "send", "bob", "3pyr", ...operator);
+  await chain.wallet("shield", "send", "bob", "3pyr", ...founder);
   const { balances } = await chain.wallet("shield", "balance", "--from", "bob");
   assert.match(JSON.stringify(balances), /"3000000000000000000"/);
-  await chain.wallet("shield", "withdraw", "1pyr", "--to", "bob", ...operator);
+  await chain.wallet("shield", "withdraw", "1pyr", "--to", "bob", ...founder);
   const paid = await chain.wallet("account", "balance", "bob");
   assert.match(JSON.stringify(paid), /"1000000000000000000"/);
 }

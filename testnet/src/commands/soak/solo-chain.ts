@@ -10,6 +10,8 @@ import { promisify } from "node:util";
 import { defined } from "@pyralog/chain/base";
 import { findPorts, planNodes, rpcUrl, settingsOf } from "#processes";
 
+type Answer = Readonly<Record<string, unknown>>;
+
 const walletProgram = fileURLToPath(
   new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url),
 );
@@ -31,7 +33,11 @@ export class SoloChain {
   }
 
   /** @returns the command's JSON. If it fails, the error's message is its JSON. */
-  async wallet(...words: readonly string[]): Promise<Readonly<Record<string, unknown>>> {
+  wallet(...words: readonly string[]): Promise<Answer> {
+    return this.#wallet(words, "");
+  }
+
+  async #wallet(words: readonly string[], input: string): Promise<Answer> {
     this.#say(`pyralog ${words.join(" ")}`);
     const args = [
       [walletProgram, ...words, "--json", "--yes", "--home", join(this.#root, "wallet")],
@@ -40,7 +46,8 @@ export class SoloChain {
     ].flat();
     const env = { ...process.env, XDG_CACHE_HOME: join(this.#root, "cache") };
     const running = run(process.execPath, args, { env });
-    const { stderr } = running.child;
+    const { stdin, stderr } = running.child;
+    stdin?.end(input);
     // `keys new` prints a mnemonic.
     if (stderr !== null && words[0] !== "keys") {
       createInterface({ input: stderr }).on("line", (line) => this.#say(`  ${line}`));
@@ -52,12 +59,14 @@ export class SoloChain {
     return JSON.parse(stdout);
   }
 
-  /** Afterwards the key `operator` has coins and all the stake; a vote takes 20 s. */
+  /** Afterwards the key `founder` has the coins and all the stake; a vote takes 20 s. */
   async start(): Promise<void> {
     const home = ["--home", join(this.#root, "node")];
-    await run(process.execPath, [nodeProgram, "init", "solo", "--chain-id", "solo-1", ...home]);
-    await this.wallet("keys", "new", "operator");
-    this.#fund(String((await this.wallet("keys", "show", "operator"))["address"]));
+    const init = [nodeProgram, "init", "solo", "--chain-id", "solo-1", "--json", ...home];
+    const { founder } = JSON.parse((await run(process.execPath, init)).stdout);
+    const importing = ["keys", "import", "founder", "--private-key"];
+    await this.#wallet(importing, readFileSync(founder.keyFile, "utf8"));
+    this.#shortenVotes();
     const { basePort } = await findPorts({ clusters: 1, basePort: 33_656 });
     const plan = defined(planNodes({ home: "", clusters: 1, basePort })[0], "a node is planned");
     const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
@@ -67,17 +76,6 @@ export class SoloChain {
       stdio: "ignore",
     });
     await this.#awaitBlock();
-    const { stdout: key } = await run(process.execPath, [nodeProgram, "show-validator", ...home]);
-    await this.wallet("cluster", "join", "solo", "--from", "operator");
-    await this.wallet(
-      "validator",
-      "create",
-      "100000pyr",
-      "--pubkey",
-      key.trim(),
-      "--from",
-      "operator",
-    );
   }
 
   async stop(): Promise<void> {
@@ -85,12 +83,9 @@ export class SoloChain {
     if (node?.kill("SIGTERM") === true) await once(node, "exit");
   }
 
-  #fund(address: string): void {
+  #shortenVotes(): void {
     const path = join(this.#root, "node/config/genesis.json");
     const genesis = JSON.parse(readFileSync(path, "utf8"));
-    const { auth, bank } = genesis.app_state;
-    auth.accounts.push({ "@type": "/cosmos.auth.v1beta1.BaseAccount", address });
-    bank.balances.push({ address, coins: [{ denom: "apyr", amount: String(10n ** 24n) }] });
     genesis.app_state.gov = { params: { voting_period: "20s", expedited_voting_period: "10s" } };
     writeFileSync(path, JSON.stringify(genesis));
   }
