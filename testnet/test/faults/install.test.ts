@@ -72,6 +72,14 @@ describe("the installed package", function () {
     assert.match(balance, /1,000,001\.5 PYR/);
   });
 
+  it("proves with its own threads, and has the native prover's sources", () => {
+    const deposit = ["shield", "deposit", "1pyr", "--from", "carol", "--yes", "--json"];
+    const paid = run(folder, "env", "PYRALOG_PROVER=wasm", "npx", "--no", "pyralog", ...deposit);
+    assert.match(paid, /"code":0/);
+    // The name of a built prover is the hash of its sources.
+    assert.match(run(folder, "npx", "--no", "pyralog", "prover", "status"), /^prover /);
+  });
+
   it("comes from a git repository too, and then README's program pays", () => {
     const other = anEmptyFolder();
     run(other, "npm", ...installation, `git+file://${root}`);

@@ -1,8 +1,5 @@
 /** The home that 255dc5f wrote: everything in it is still there, and usable past the upgrade. */
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { createPublicClient, http } from "viem";
@@ -17,10 +14,6 @@ import {
 } from "./released-home.ts";
 
 const pyr = 10n ** 18n;
-/** Building the proving key takes minutes: it is kept where the circuits' tests keep theirs. */
-const provingKeys = fileURLToPath(
-  new URL("../../../node_modules/.cache/pyralog/circuits/", import.meta.url),
-);
 
 describe("the home that 255dc5f wrote", function () {
   this.timeout(900_000);
@@ -100,8 +93,6 @@ describe("the home that 255dc5f wrote", function () {
 
   it("lets both owners spend their shielded notes", async () => {
     assert.deepEqual([shielded("alice"), shielded("bob")], [(6997n * pyr) / 1000n, 3n * pyr]);
-    mkdirSync(provingKeys, { recursive: true });
-    symlinkSync(provingKeys, join(home, "proving-keys"));
     for (const from of ["alice", "bob"]) {
       wallet("shield", "withdraw", "1pyr", "--to", "carol", "--from", from);
     }

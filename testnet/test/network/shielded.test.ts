@@ -1,7 +1,5 @@
 import assert from "node:assert/strict";
-import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { before, describe, it } from "mocha";
 import { bigEndian, hexFromBytes } from "@pyralog/chain/base";
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
@@ -10,10 +8,6 @@ import { sharedNetwork } from "./shared-network.ts";
 
 const pyr = 10n ** 18n;
 const memo = "for the cake";
-/** Building the proving key takes minutes: it is kept where the circuits' tests keep theirs. */
-const provingKeys = fileURLToPath(
-  new URL("../../../node_modules/.cache/pyralog/circuits/", import.meta.url),
-);
 
 function found(text: string, pattern: RegExp): string {
   return pattern.exec(text)?.[1] ?? assert.fail(`${String(pattern)} is not in ${text}`);
@@ -27,8 +21,6 @@ describe("private payments on a local network", function () {
   before(async () => {
     network = await sharedNetwork();
     home = network.home;
-    mkdirSync(provingKeys, { recursive: true });
-    symlinkSync(provingKeys, join(home, "proving-keys"));
   });
 
   /** What the wallet prints for programs. */

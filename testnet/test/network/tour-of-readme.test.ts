@@ -4,7 +4,7 @@
  */
 import assert from "node:assert/strict";
 import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { before, describe, it } from "mocha";
@@ -13,7 +13,6 @@ import type { LocalNetwork } from "../e2e/a-local-network.ts";
 import { sharedNetwork } from "./shared-network.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-const provingKeys = join(root, "node_modules/.cache/pyralog/circuits");
 const etcdctl = findEtcd()?.etcdctl;
 const pyr = 10n ** 18n;
 
@@ -51,9 +50,6 @@ describe("the README's tour", function () {
 
   before(async () => {
     network = await sharedNetwork();
-    mkdirSync(provingKeys, { recursive: true });
-    const link = join(network.home, "proving-keys");
-    if (!existsSync(link)) symlinkSync(provingKeys, link);
     shieldedBefore = shieldedBalance();
   });
 

@@ -19,8 +19,6 @@ import type { LocalNetwork } from "../e2e/a-local-network.ts";
 import { sharedNetwork } from "./shared-network.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
-/** Where the circuits' tests keep the proving key. */
-const provingKeys = join(root, "node_modules/.cache/pyralog/circuits");
 
 /** Installs the package's own `exports`, with the sources in place of their compiled form. */
 function install(project: string): void {
@@ -47,8 +45,6 @@ describe("the examples", function () {
     for (const file of ["network.json", "accounts.json"]) {
       cpSync(join(network.home, file), join(project, ".pyralog", file));
     }
-    mkdirSync(provingKeys, { recursive: true });
-    symlinkSync(provingKeys, join(project, ".pyralog/proving-keys"));
   });
 
   after(() => rmSync(project, { recursive: true, force: true }));

@@ -81,6 +81,8 @@ export class FakePool implements Rpc {
   readonly chain: FakeChain;
   balance = 0n;
   verificationKey = ownKey;
+  /** Empty, as on a chain without a key registry. */
+  registered = { provingKeyHash: "", provingKeyUrl: "", developmentKey: false };
   readonly transfers: shieldedWires.StoredTransfer[] = [];
   /** All that was sent to it, whole. */
   readonly sent: Uint8Array[] = [];
@@ -155,9 +157,7 @@ export class FakePool implements Rpc {
       gas,
       anchor: root,
       anchorTransfers: total,
-      provingKeyHash: "",
-      provingKeyUrl: "",
-      developmentKey: false,
+      ...this.registered,
     });
   }
 

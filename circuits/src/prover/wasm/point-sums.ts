@@ -38,7 +38,10 @@ function withoutInfinity(
     kept.numbers.copyWithin(length * numberBytes, index * numberBytes, (index + 1) * numberBytes);
     length++;
   }
-  return [kept.points.subarray(0, length * pointBytes), kept.numbers.subarray(0, length * numberBytes)];
+  return [
+    kept.points.subarray(0, length * pointBytes),
+    kept.numbers.subarray(0, length * numberBytes),
+  ];
 }
 
 /** Addresses of the points in each bucket, one bucket after the other. */
