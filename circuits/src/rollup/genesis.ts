@@ -4,14 +4,14 @@
  */
 import { emptyBytes } from "@pyralog/chain/base";
 import { GenesisNode, type Context } from "@pyralog/chain/execution";
-import { batchSizeDefault, decodeBatch, operationsMax, type Operation } from "#accounts";
+import { batchSizeDefault, decodeBatch, type Operation } from "#accounts";
 import { rollupCircuit } from "#key-wires";
 import { fieldFromBytes } from "#notes";
 import { activeKeyId, addDevelopmentKey, findKey, hasCircuit } from "#proof-keys";
 import { hasRoomFor, type RollupServices } from "./escrow.ts";
 import { unowned } from "./invariants.ts";
 import { emptyRollup, liveRollupsMax } from "./lifecycle.ts";
-import { paramsFromGenesis, writeParams } from "./params.ts";
+import { batchSizeMax, paramsFromGenesis, writeParams } from "./params.ts";
 import { append, restartDeadline } from "./queue.ts";
 import {
   Accounts,
@@ -66,9 +66,8 @@ function rollupFrom(context: Context, node: GenesisNode): Rollup {
 
 function headerFrom({ store, block }: Context, node: GenesisNode): Rollup {
   const batchSize = Number(node.at("batch_size").whole(BigInt(batchSizeDefault)));
-  if (batchSize < 1 || batchSize > operationsMax) {
-    node.at("batch_size").refuse(`write 1 to ${operationsMax}`);
-  }
+  const most = batchSizeMax(block.chain);
+  if (batchSize < 1 || batchSize > most) node.at("batch_size").refuse(`write 1 to ${most}`);
   const circuit = rollupCircuit(batchSize);
   if (block.chain.dev && batchSize === batchSizeDefault && !hasCircuit(store, circuit)) {
     addDevelopmentKey(store, circuit);

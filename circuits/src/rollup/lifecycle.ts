@@ -7,7 +7,7 @@ import { bytesFromField } from "#notes";
 import { activeKeyId, advance, findKey, secondsLeftOf } from "#proof-keys";
 import { payOut, type RollupServices } from "./escrow.ts";
 import type { Exit } from "./messages.ts";
-import { readParams } from "./params.ts";
+import { batchSizeMax, readParams } from "./params.ts";
 import { findEntry, ownerOf, removeHead, restartDeadline, valueOf } from "./queue.ts";
 import {
   Accounts,
@@ -36,8 +36,12 @@ export function emptyRollup(of: Pick<Rollup, "id" | "batchSize" | "keyId">): Rol
   return { ...of, root: bytesFromField(emptyRoot), ...counts, ...amounts, ...status };
 }
 
-/** @throws TxError `KEY_MISSING`, `ROLLUP_FULL` */
-export function openRollup({ store, events }: Context, batchSize: number): void {
+/** @throws TxError `MESSAGE_INVALID`, `KEY_MISSING`, `ROLLUP_FULL` */
+export function openRollup({ store, block, events }: Context, batchSize: number): void {
+  const most = batchSizeMax(block.chain);
+  if (batchSize < 1 || batchSize > most) {
+    throw refusal("MESSAGE_INVALID", `batch_size must be 1 to ${most}`);
+  }
   const keyId = activeKeyId(store, rollupCircuit(batchSize));
   if (keyId === undefined) throw refusal("KEY_MISSING", rollupCircuit(batchSize));
   if (liveRollups(store).length >= liveRollupsMax) {

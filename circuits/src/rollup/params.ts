@@ -10,7 +10,7 @@ import {
   type Store,
 } from "@pyralog/chain/execution";
 import type { JsonObject } from "@pyralog/chain/types";
-import { queueRoom } from "#accounts";
+import { batchSizeDefault, operationsMax, queueRoom } from "#accounts";
 import { paramsWire, type Params } from "#rollup-wires";
 import { refusal } from "./refusals.ts";
 import { paramsKey } from "./state-keys.ts";
@@ -25,6 +25,9 @@ interface Range {
 
 const hour = 3600n;
 const day = 24n * hour;
+const proofGasMax = 6_000_000n;
+/** Above the most expensive operation, a payout to an address that has no account yet. */
+const operationGasMax = 64_000n;
 const names = ["deadlineSeconds", "inclusionSeconds", "queueMax", "queueFee", "proofGas"] as const;
 
 function rangesOf({ dev }: ChainIdentity): Readonly<Record<keyof Params, Range>> {
@@ -43,8 +46,14 @@ function rangesOf({ dev }: ChainIdentity): Readonly<Record<keyof Params, Range>>
     },
     queueMax: { field: "queue_max", usual: 256n, least: 1n, most: BigInt(queueRoom) },
     queueFee: { field: "queue_fee", usual: 10n ** (dev ? 14n : 15n), least: 1n, most: 10n ** 18n },
-    proofGas: { field: "proof_gas", usual: 3_000_000n, least: 1_000_000n, most: 6_000_000n },
+    proofGas: { field: "proof_gas", usual: 3_000_000n, least: 1_000_000n, most: proofGasMax },
   };
+}
+
+/** A full batch must fit one transaction, or a long queue could not be served. */
+export function batchSizeMax({ txGasMax }: ChainIdentity): number {
+  const fitting = Number((txGasMax - proofGasMax) / operationGasMax) - 1;
+  return Math.min(Math.max(fitting, batchSizeDefault), operationsMax);
 }
 
 export function readParams(store: Store): Params {

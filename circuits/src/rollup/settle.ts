@@ -24,7 +24,8 @@ export function proofsOwed(context: Context, submitted: Submitted): readonly Owe
   const { batches, firstBatch, oldRoot, feeReceiver: beneficiary } = submitted.submission;
   gas.consume(batches.length * Number(readParams(store).proofGas), "rollup proofs");
   const { rollup } = checkBatches(context, submitted);
-  const { id: key, key: registered } = defined(findKey(store, rollup.keyId), "keys are kept");
+  const { id: key, key: registered, revoked } = defined(findKey(store, rollup.keyId), "keys stay");
+  if (revoked) throw refusal("ROLLUP_FROZEN", "its key is revoked");
   const domain = domainOf({ chainId: block.chain.chainId, rollupId: rollup.id });
   return batches.map(({ proof, ...batch }, at) => {
     const position = {
