@@ -137,6 +137,17 @@ describe("a transaction whose proofs are owed", () => {
 });
 
 describe("the budget of false proofs", () => {
+  it("is charged for each proof of a transaction", () => {
+    const pool = aPool({ limits: { clientOwedTxsMax: 2 } });
+    const submitted = { id: 1, tx: tx("a"), address: "10.0.0.1", now: at(0) };
+    for (const { height, txs } of ofKind(pool.step({ kind: "submitted", ...submitted }), "check")) {
+      const response = { ...responseTo(submitted.tx, "owes"), owed: [proof, proof] };
+      const results = txs.map(({ key }) => ({ key, response }));
+      pool.step({ kind: "checked", height, results, now: at(0) });
+    }
+    assert.equal(outcomeOf(sent(pool, { text: "b" })), busy);
+  });
+
   it("is spent by false ones alone, and comes back with time", () => {
     const pool = aPool({ limits: { clientOwedTxsMax: 2, falseProofsPerSecond: 1 } });
     for (const [index, answer] of (["good", "spent", "good", "good"] as const).entries()) {

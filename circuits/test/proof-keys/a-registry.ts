@@ -40,7 +40,10 @@ export function enact(chain: Chain, ...messages: readonly AnyMessage[]): TxResul
   return result;
 }
 
-export function keysOf(chain: Chain, circuit: string) {
+export function keysOf(
+  chain: Chain,
+  circuit: string,
+): ReturnType<typeof queryWires.Circuit.response.decode> {
   const { request, response } = queryWires.Circuit;
   const path = "/pyralog.proofkeys.v1.Query/Circuit";
   return response.decode(chain.value(path, request.encode({ circuit })));

@@ -118,7 +118,9 @@ describe("the key registry", () => {
   it("refuses outside dev any key with a development secret, by vote and in genesis", () => {
     const chain = aChain({ dev: false });
     const { key } = developmentKeyOf("rollup-3");
-    const [known, own] = [key, first].map((each) => JSON.parse(textFromBytes(each.verificationKey)));
+    const [known, own] = [key, first].map((each) =>
+      JSON.parse(textFromBytes(each.verificationKey)),
+    );
     for (const point of ["vk_alpha_1", "vk_beta_2", "vk_delta_2"]) {
       const verificationKey = bytesFromText(JSON.stringify({ ...own, [point]: known[point] }));
       assert.equal(outcome(enact(chain, setting({ ...first, verificationKey }))), "proofkeys 3");
@@ -146,7 +148,9 @@ describe("the key registry", () => {
     const next = new Chain({ document: exported(chain) });
     for (const each of [chain, next]) each.block();
     assert.deepEqual(stateOf(next, "proofkeys"), stateOf(chain, "proofkeys"));
-    const { keys } = queryWires.Keys.response.decode(next.value("/pyralog.proofkeys.v1.Query/Keys"));
+    const { keys } = queryWires.Keys.response.decode(
+      next.value("/pyralog.proofkeys.v1.Query/Keys"),
+    );
     assert.deepEqual([keys.length, keys.filter(({ revoked }) => revoked).length], [4, 1]);
   });
 });

@@ -149,7 +149,10 @@ export class RolledChain {
         "the owner is known",
       );
       const deposit = { kind: "deposit", owner, amount: BigInt(entry.amount), keyHash } as const;
-      const applied = applyRequest(tree, entry.forcedExit ? { kind: "forcedExit", owner } : deposit);
+      const applied = applyRequest(
+        tree,
+        entry.forcedExit ? { kind: "forcedExit", owner } : deposit,
+      );
       assert.ok(applied.kind === "ok", "every queue entry is provable");
       ({ tree } = applied.value);
       return applied.value.operation;
@@ -177,9 +180,12 @@ export class RolledChain {
   submit(submission: Submission): string {
     const from = people.find(({ address }) => address === submission.submitter) ?? carol;
     const result = this.deliver(from, anyOf(wires.submitBatchesWire, submission));
-    if (result.code !== 0) return outcome(result);
-    for (const { data } of submission.batches) this.tree = replayed(this.tree, data);
-    return "ok";
+    if (result.code === 0) this.follow(submission);
+    return outcome(result);
+  }
+
+  follow({ batches }: Submission): void {
+    for (const { data } of batches) this.tree = replayed(this.tree, data);
   }
 
   batch(...operations: readonly Operation[]): string {

@@ -5,7 +5,7 @@ import { amountEnd, encodeBatch, type Operation } from "#accounts";
 import { bytesFromField, fieldOrder } from "#notes";
 import { depositWire, openRollupWire, queryWires, submitBatchesWire } from "#rollup-wires";
 import { createVerifier } from "#verifier";
-import { alice, authority, bob, carol, stranger } from "@pyralog/testnet/kit";
+import { alice, aPerson, authority, bob, carol, stranger } from "@pyralog/testnet/kit";
 import { aKey, anyOf, enact, outcome, secretsOf, setting } from "../proof-keys/a-registry.ts";
 import { aProof } from "../verifier/a-key.ts";
 import {
@@ -37,7 +37,10 @@ describe("a rollup's batches", () => {
     assert.equal(balances()[0], aliceBefore + 1000n);
     assert.equal(balances()[1], bobBefore + 201n - rolled.txFee);
     const page = rolled.ask(queryWires.Batches, { rollupId: 0n, from: 1n, limit: 1 });
-    assert.deepEqual([page.total, page.batches.map(({ data }) => data)], [3n, [proved.batches[0]?.data]]);
+    assert.deepEqual(
+      [page.total, page.batches.map(({ data }) => data)],
+      [3n, [proved.batches[0]?.data]],
+    );
   });
 
   it("pay their fees to the receiver in the proof, whoever copies them", () => {
@@ -63,6 +66,29 @@ describe("a rollup's batches", () => {
       return rolled.ask(queryWires.Commitment, request).commitment?.batch;
     });
     assert.deepEqual(found, [1n, undefined]);
+  });
+
+  it("cost less gas an operation than the limit on the batch size assumes", () => {
+    const rolled = new RolledChain().funded();
+    const fresh = [2, 3, 4].map((to) => ({
+      ...transfer(9n),
+      to,
+      opens: aPerson(`new ${to}`).bytes,
+    }));
+    rolled.batch(...fresh);
+    const payouts = fresh.map(({ to: from }) => ({ ...withdrawal(9n), from }));
+    const [one = 0n, two = 0n] = [payouts.slice(0, 1), payouts.slice(1)].map((operations) => {
+      const proved = rolled.prove(operations);
+      const { gasUsed, log } = rolled.deliver(carol, anyOf(submitBatchesWire, proved));
+      assert.equal(log, "");
+      rolled.follow(proved);
+      return gasUsed;
+    });
+    assert.ok(two - one < 64_000n, `${two - one}`);
+    const outcomes = [686, 687].map((batchSize) =>
+      outcome(enact(rolled.chain, anyOf(openRollupWire, { authority, batchSize }))),
+    );
+    assert.deepEqual(outcomes, ["rollup 20", "rollup 2"]);
   });
 
   it("are verified together by Groth16, under a key that a vote gave to a chain outside dev", async () => {
@@ -127,7 +153,9 @@ describe("a rollup refuses", () => {
   });
 
   it("a batch of padding, and what a valid proof could not rule out", () => {
-    const rolled = new RolledChain({ sections: rollupSections({ inclusion_seconds: 99 }) }).funded();
+    const rolled = new RolledChain({
+      sections: rollupSections({ inclusion_seconds: 99 }),
+    }).funded();
     rolled.deposit(alice, 5n);
     const [deposit] = rolled.queued();
     assert.ok(deposit?.kind === "deposit");

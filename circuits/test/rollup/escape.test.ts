@@ -9,6 +9,7 @@ import { AccountTree, replayBatch, type Operation } from "#accounts";
 import { bytesFromField } from "#notes";
 import { depositWire, openRollupWire, queryWires, updateParamsWire } from "#rollup-wires";
 import { alice, authority, bob, carol } from "@pyralog/testnet/kit";
+import { sized } from "../../../chain/test/sized.ts";
 import { aKey, anyOf, enact, idOf, outcome, revoking, setting } from "../proof-keys/a-registry.ts";
 import { exported, stateOf } from "../proof-keys/exported.ts";
 import { deadline, people, queueFee, RolledChain, rollupSections, transfer } from "./a-rollup.ts";
@@ -28,6 +29,22 @@ function rebuilt(rolled: RolledChain): AccountTree {
   return tree;
 }
 
+function aFrozenRollup(): RolledChain {
+  const rolled = new RolledChain().funded();
+  assert.equal(rolled.exit(rolled.exiting(alice)), "rollup 10");
+  rolled.forceExit(bob);
+  rolled.pass(deadline);
+  assert.equal(rolled.freeze(), "ok");
+  return rolled;
+}
+
+function assertBacked(rolled: RolledChain): void {
+  const balances = people.map(({ bytes }) => rolled.tree.find(bytes)?.balance ?? 0n);
+  const queued = rolled.queue.map(({ amount }) => BigInt(amount) + queueFee);
+  const sum = [...balances, ...queued].reduce((total, each) => total + each);
+  assert.deepEqual([rolled.chain.balance(escrowAddress), rolled.status.escrow], [sum, `${sum}`]);
+}
+
 describe("a rollup's deadline", () => {
   it("runs for the queue's head, and restarts on progress alone", () => {
     const rolled = new RolledChain().funded();
@@ -43,7 +60,9 @@ describe("a rollup's deadline", () => {
   });
 
   it("survives a halt, a vote for a shorter one, and a restart from an export", () => {
-    const rolled = new RolledChain({ sections: rollupSections({ deadline_seconds: 600 }) }).funded();
+    const rolled = new RolledChain({
+      sections: rollupSections({ deadline_seconds: 600 }),
+    }).funded();
     rolled.forceExit(bob);
     rolled.chain.lateSeconds = 1_000_000n;
     assert.equal(rolled.freeze(), "rollup 9");
@@ -60,15 +79,6 @@ describe("a rollup's deadline", () => {
 });
 
 describe("a frozen rollup", () => {
-  function aFrozenRollup(): RolledChain {
-    const rolled = new RolledChain().funded();
-    assert.equal(rolled.exit(rolled.exiting(alice)), "rollup 10");
-    rolled.forceExit(bob);
-    rolled.pass(deadline);
-    assert.equal(rolled.freeze(), "ok");
-    return rolled;
-  }
-
   it("pays each account once, by its true path alone, and takes nothing else", () => {
     const rolled = aFrozenRollup();
     const exit = rolled.exiting(alice);
@@ -116,7 +126,10 @@ describe("a frozen rollup", () => {
     const deposit = anyOf(depositWire, rolled.depositing(bob, 7n));
     rolled.deliver(bob, ...Array.from({ length: 65 }, () => deposit));
     const params = { sendEnabled: [], defaultSendEnabled: false };
-    assert.equal(enact(rolled.chain, anyOf(bankMsgUpdateParamsWire, { authority, params })).log, "");
+    assert.equal(
+      enact(rolled.chain, anyOf(bankMsgUpdateParamsWire, { authority, params })).log,
+      "",
+    );
     assert.equal(rolled.deposit(alice, 1n), "rollup 15");
     rolled.pass(deadline);
     assert.deepEqual([rolled.freeze(), rolled.queue.length], ["ok", 1]);
@@ -172,13 +185,6 @@ describe("any sequence of rollup messages", () => {
     return [{ kind: "transfer", ...paid, to: to ?? tree.count, opens }];
   }
 
-  function assertBacked(rolled: RolledChain): void {
-    const balances = people.map(({ bytes }) => rolled.tree.find(bytes)?.balance ?? 0n);
-    const queued = rolled.queue.map(({ amount }) => BigInt(amount) + queueFee);
-    const sum = [...balances, ...queued].reduce((total, each) => total + each);
-    assert.deepEqual([rolled.chain.balance(escrowAddress), rolled.status.escrow], [sum, `${sum}`]);
-  }
-
   it("keeps escrow = balances + queue, and the exits then pay out exactly everything", () => {
     const property = fc.property(fc.array(step, { minLength: 12, maxLength: 20 }), (steps) => {
       const rolled = new RolledChain().funded();
@@ -192,7 +198,10 @@ describe("any sequence of rollup messages", () => {
       rolled.deposit(carol, 1n);
       rolled.pass(deadline);
       rolled.freeze();
-      assert.equal(hexFromBytes(bytesFromField(rebuilt(rolled).root)), hexFromBytes(rolled.status.root));
+      assert.equal(
+        hexFromBytes(bytesFromField(rebuilt(rolled).root)),
+        hexFromBytes(rolled.status.root),
+      );
       for (const who of people) {
         const balance = rolled.tree.find(who.bytes)?.balance;
         if (balance === undefined) continue;
@@ -202,6 +211,6 @@ describe("any sequence of rollup messages", () => {
       }
       assert.deepEqual([rolled.chain.balance(escrowAddress), rolled.status.escrow], [0n, "0"]);
     });
-    fc.assert(property, { numRuns: 8 });
+    fc.assert(property, { numRuns: sized({ short: 4, long: 200 }) });
   });
 });

@@ -107,6 +107,8 @@ export interface Entropy {
 export interface ProofClaim {
   /** The verification key's hash, in hexadecimal. */
   readonly key: string;
+  /** The file of that hash; absent on a chain without the key registry. */
+  readonly keyFile?: Uint8Array | undefined;
   readonly inputs: readonly bigint[];
   readonly proof: Uint8Array;
 }

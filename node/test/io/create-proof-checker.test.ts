@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
 import { afterEach, describe, it } from "mocha";
+import { bytesFromText } from "@pyralog/chain/base";
+import { keyIdOf } from "@pyralog/circuits/verification-key";
+import { aKeyFile, aProof } from "../../../circuits/test/verifier/a-key.ts";
 import manifest from "../../../circuits/keys/manifest.json" with { type: "json" };
 import type { ProofClaim } from "#ports";
 import { createProofChecker, type ProofCheckerInIo } from "../../src/io/create-proof-checker.ts";
@@ -60,6 +63,17 @@ describe("the processes that check proofs", () => {
     open.push(checker);
     const nothing = { inputs: Array.from({ length: 10 }, () => 0n), proof: new Uint8Array(256) };
     assert.deepEqual(await checker.check([{ key, ...nothing }], "block"), [false]);
+  });
+
+  it("verify under a key that comes with the claim, if it has the claim's hash", async () => {
+    const checker = createProofChecker({ childrenMax: 1, log: { write: () => undefined } });
+    open.push(checker);
+    const keyFile = bytesFromText(JSON.stringify(aKeyFile()));
+    const good = { key: keyIdOf(keyFile), keyFile, inputs: [1n, 2n], proof: aProof([1n, 2n]) };
+    const claims = [good, { ...good, inputs: [1n, 3n] }];
+    assert.deepEqual(await checker.check(claims, "block"), [true, false]);
+    const misnamed = { ...good, key: "ab".repeat(32) };
+    await assert.rejects(checker.check([misnamed], "block"), { code: "PROOF_KEY_MISSING" });
   });
 
   it("say at once, and once for all, that this program lacks the chain's key", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
+import { developmentKeyOf } from "@pyralog/circuits/proof-keys";
 import {
   cancelProposal,
   depositFor,
@@ -162,6 +163,21 @@ describe("pyralog gov and cluster", function () {
     const [, id = ""] = /It is proposal (\d+)/.exec(said) ?? [];
     const shown = await show((context) => showProposal(context, id));
     assert.match(shown, /changes the parameters of the shielded pool/);
+  });
+
+  it("proposes a rollup and a key's revocation, and shows the rollups' parameters", async () => {
+    const messages = [
+      { "@type": "/pyralog.rollup.v1.MsgOpenRollup", batch_size: 3 },
+      { "@type": "/pyralog.proofkeys.v1.MsgRevokeKey", id: developmentKeyOf("joinsplit").id },
+    ];
+    const said = await sign("alice", proposing({ title: "Keys", summary: "Change.", messages }));
+    const [, id = ""] = /It is proposal (\d+)/.exec(said) ?? [];
+    const shown = await show((context) => showProposal(context, id));
+    assert.match(
+      shown,
+      /opens a new rollup with batches of 3[^]*revokes the verification key 0f9f/,
+    );
+    assert.match(await show(showRules), /^rollup +deadline_seconds +600$/m);
   });
 
   it("shows the metadata, and the deposit that a vote still needs", async () => {
