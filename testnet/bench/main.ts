@@ -19,6 +19,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["shield", () => import("./shield.ts")],
   ["rollup", () => import("./rollup.ts")],
   ["contracts", () => import("./contracts.ts")],
+  ["sync", () => import("./sync.ts")],
 ]);
 
 async function yardstick(report: (figure: Figure) => void): Promise<void> {

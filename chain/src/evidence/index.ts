@@ -13,4 +13,4 @@ export {
 } from "./evidence-relay.ts";
 export { createRelayLimits, type RelayLimits } from "./relay-limits.ts";
 export { evidenceLimits, evidenceListBytes, EvidencePool } from "./evidence-pool.ts";
-export type { ChainPosition, PastBlock } from "./verify-evidence.ts";
+export { isExpired, type ChainPosition, type PastBlock } from "./verify-evidence.ts";

@@ -6,6 +6,7 @@ export { accountKeeper, createAuthModule } from "./auth/index.ts";
 export {
   blockBytesCarried,
   consensusKeeper,
+  consensusParamsKey,
   createConsensusModule,
   isCarried,
   startableParams,

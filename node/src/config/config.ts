@@ -5,6 +5,7 @@
 import type { GasPrices } from "@pyralog/chain/execution";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { HomePaths } from "./home.ts";
+import type { SnapshotsConfig, StateSyncConfig } from "./state-sync-settings.ts";
 import type { RollupConfig } from "./rollup-settings.ts";
 
 export interface Config {
@@ -20,6 +21,8 @@ export interface Config {
   readonly instrumentation: InstrumentationConfig;
   readonly app: AppConfig;
   readonly state: StateConfig;
+  readonly stateSync: StateSyncConfig;
+  readonly snapshots: SnapshotsConfig;
 }
 
 export interface GeneralConfig {

@@ -19,6 +19,7 @@ import {
   type Setting,
 } from "./setting.ts";
 import { readSettings } from "./settings.ts";
+import { stateSyncConflicts } from "./state-sync-settings.ts";
 import { entriesOfToml } from "./toml.ts";
 import { textFromTcpAddress, type TcpAddress } from "./values.ts";
 
@@ -55,6 +56,7 @@ export function checkConfig(sources: ConfigSources): {
   const values = readSettings((place, setting) => readFrom(layers, { place, setting, mistakes }));
   const config = freezeDeep({ paths, ...values });
   mistakes.push(...layers.flatMap(unknownKeys), ...conflicts(config));
+  mistakes.push(...stateSyncConflicts(config.stateSync, paths.configToml));
   return { config, mistakes };
 }
 

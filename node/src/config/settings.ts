@@ -17,6 +17,7 @@ import {
   type ReadSetting,
   type Setting,
 } from "./setting.ts";
+import { snapshots, stateSync } from "./state-sync-settings.ts";
 import {
   gasPricesFromConfig,
   hostNameFromText,
@@ -38,12 +39,14 @@ export function readSettings(read: ReadSetting): Values {
     ethereum: ethereum(read),
     p2p: p2p(read),
     mempool: mempool(read),
+    stateSync: stateSync(read),
     consensus: consensus(read),
     cluster: cluster(read),
     rollup: rollup(read),
     instrumentation: instrumentation(read),
     app: app(read),
     state: state(read),
+    snapshots: snapshots(read),
   };
 }
 
@@ -72,6 +75,8 @@ export const sectionAbout: Readonly<Record<string, string>> = {
   rollup: "The rollup's sequencer.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",
   state: "Retention of historical state.",
+  statesync: "Joining the chain from a snapshot, verified by a light client.",
+  "state-sync": "Snapshots that this node serves to joining nodes.",
 };
 
 function general(read: ReadSetting): Values["general"] {

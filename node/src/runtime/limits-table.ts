@@ -8,7 +8,9 @@ import { createRelayLimits, evidenceLimits } from "@pyralog/chain/evidence";
 import { executionLimits } from "@pyralog/chain/execution";
 import { createGossipLimits } from "@pyralog/chain/gossip";
 import { createMempoolLimits, type MempoolLimits } from "@pyralog/chain/mempool";
+import { snapshotLimits } from "@pyralog/chain/merkle";
 import { blockBytesCarried } from "@pyralog/chain/modules";
+import { stateSyncLimits } from "@pyralog/chain/state-sync";
 import { createSyncLimits } from "@pyralog/chain/sync";
 import {
   blockBytesMax,
@@ -51,6 +53,7 @@ const defaults = {
   "chain/consensus": consensusLimits,
   "chain/gossip": createGossipLimits(),
   "chain/sync": createSyncLimits(),
+  "chain/state-sync": { ...stateSyncLimits, ...snapshotLimits },
   "chain/mempool": createMempoolLimits(),
   "chain/evidence": { ...evidenceLimits, relay: createRelayLimits() },
   "chain/execution": executionLimits,

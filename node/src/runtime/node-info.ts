@@ -8,6 +8,8 @@ import type { NodeInfo } from "#api/comet";
 /** CosmJS picks its decoder by this: exactly 0.38.x (reference: CosmJS `connectComet`). */
 const versionReported = "0.38.25";
 const p2pProtocol = 8n;
+/** CometBFT's id. Earlier versions do not announce it, and ban a peer for frames of state sync. */
+export const snapshotChannel = 0x60;
 
 export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
   const { config, genesis, nodeKey, etcd } = setup;
@@ -17,7 +19,7 @@ export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
     listenAddress: `tcp://${textFromTcpAddress(config.p2p.external ?? config.p2p.listen)}`,
     network: genesis.chainId,
     version: versionReported,
-    channels: new Uint8Array(0),
+    channels: Uint8Array.of(snapshotChannel),
     moniker: config.general.moniker,
     other: {
       tx_index: "on",

@@ -19,6 +19,7 @@ import {
   loadBlockTime,
   loadState,
   openNode,
+  SnapshotServer,
   type Node,
   type NodeOptions,
   type NodePorts,
@@ -56,6 +57,7 @@ import { nodeInfoOf } from "./node-info.ts";
 import { encodeNodeInfo } from "./peer-info.ts";
 import { acceptParentControl } from "./parent-control.ts";
 import { recordMetrics } from "./metrics/record-metrics.ts";
+import { syncStateIfNew } from "./sync-state-if-new.ts";
 import { watchProgress } from "./watch-progress.ts";
 
 export interface StartOptions {
@@ -126,6 +128,7 @@ interface Opened {
   readonly crypto: Crypto;
   readonly metrics: MetricsRegistry;
   readonly info: NodeInfo;
+  readonly createWire: (info: NodeInfo) => Promise<ObservedWire>;
 }
 
 async function run(parts: Run): Promise<void> {
@@ -133,7 +136,9 @@ async function run(parts: Run): Promise<void> {
   const { config, genesis, validatorKey } = setup;
   const wireLimits = { inboundMax: config.p2p.inboundPeersMax };
   assertLimits(createLimits({ mempool: mempoolLimitsOf(setup), wire: wireLimits }));
-  const { ports, crypto, metrics, info } = await openPorts(parts);
+  const opened = await openPorts(parts);
+  const { ports, crypto, metrics, info } = opened;
+  await syncStateIfNew({ ...parts, ...opened });
   const { versionsMax } = config.state;
   const state = await loadState(ports.applicationTable, { versionsMax });
   const { gasPricesMin } = config.app;
@@ -157,6 +162,8 @@ async function run(parts: Run): Promise<void> {
     failed,
   });
   closing.unshift(() => node.stop());
+  const snapshots = await SnapshotServer.open({ ...config.snapshots, ports, node, state, failed });
+  closing.unshift(() => snapshots.stop());
   const { wire, clock } = ports;
   recordMetrics({ node, metrics, wire, clock });
   const log = logs.module("consensus");
@@ -200,16 +207,17 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
   });
   const isDev = info.other["dev"] === "true";
   if (isDev) acceptParentControl(links);
-  const wire = await outer.createWire({
-    secretKey: nodeKey.secretKey,
-    chainId,
-    listen: textFromTcpAddress(config.p2p.listen),
-    peers: config.p2p.persistentPeers.map(textFromPeerAddress),
-    log: logs.module("p2p"),
-    limits: { inboundMax: config.p2p.inboundPeersMax },
-    introduction: encodeNodeInfo(info),
-    ...(isDev ? { control: links } : {}),
-  });
+  const createWire = (told: NodeInfo): Promise<ObservedWire> =>
+    outer.createWire({
+      secretKey: nodeKey.secretKey,
+      chainId,
+      listen: textFromTcpAddress(config.p2p.listen),
+      peers: config.p2p.persistentPeers.map(textFromPeerAddress),
+      log: logs.module("p2p"),
+      limits: { inboundMax: config.p2p.inboundPeersMax },
+      introduction: encodeNodeInfo(told),
+      ...(isDev ? { control: links } : {}),
+    });
   const proofs = createProofChecker({
     log: logs.module("node"),
     childrenMax: Math.ceil(availableParallelism() / 2),
@@ -221,12 +229,12 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
     chainTable: await open("chain.db"),
     applicationTable: await open("application.db"),
     indexTable: await open("index.db"),
-    wire: measuredWire(wire, metrics),
+    wire: measuredWire(await createWire(info), metrics),
     log: logs.module("consensus"),
     metrics,
     proofs,
   };
-  return { ports, crypto, metrics, info };
+  return { ports, crypto, metrics, info, createWire };
 }
 
 /** Answers with the port. */

@@ -10,3 +10,11 @@ export { StateLoader } from "./state-loader.ts";
 export type { StagedState } from "./stage.ts";
 export { stateTableRange } from "./table-records.ts";
 export { VersionedState, type StateUsage } from "./versioned-state.ts";
+export { isChunkOf, storedValue, writesOfChunk, writesOfRestored } from "./snapshot/chunk.ts";
+export type { SnapshotCut } from "./snapshot/cut-snapshot.ts";
+export {
+  chunksOfManifest,
+  rootOfManifest,
+  snapshotLimits,
+  type Subtree,
+} from "./snapshot/manifest.ts";

@@ -2,6 +2,7 @@ import { defined, hexFromBytes } from "#base";
 import { emptyRoot } from "../ics23/index.ts";
 import { openRecord } from "../record-writer.ts";
 import { empty, type Ref } from "./refs.ts";
+import { snapshotLimits } from "./snapshot/manifest.ts";
 import { StateError } from "./state-error.ts";
 import { StateTree } from "./state-tree.ts";
 import { liveKey, undoKey } from "./table-records.ts";
@@ -49,6 +50,8 @@ export class StateCore {
   readonly versionsMax: number;
   /** Oldest first; never empty. */
   readonly kept: Version[];
+  /** Versions that a snapshot is being taken of. They and all later ones expire late. */
+  readonly pinned = new Set<Version>();
   /** Undo records that no kept version needs, to be deleted with the next batch. */
   stale: { readonly version: bigint; readonly records: number }[] = [];
   /** What no kept version has, to be freed in slices. */
@@ -96,6 +99,12 @@ export class StateCore {
     return value;
   }
 
+  /** As `value`, past the cache: a snapshot reads every value once. */
+  peek(leaf: Ref): Uint8Array {
+    if (this.tree.leaves.undoChunk(leaf) !== 0) return this.#replaced(leaf);
+    return this.#live(this.tree.keyOf(leaf));
+  }
+
   #live(key: Uint8Array): Uint8Array {
     const tableKey = liveKey(key);
     const record = this.#values.get(tableKey);
@@ -134,12 +143,19 @@ export class StateCore {
     this.kept.push(version);
     this.stale = [];
     this.pending = undefined;
-    while (this.kept.length > this.versionsMax) this.#expire();
+    while (this.kept.length > this.#keptMax()) this.#expire();
+  }
+
+  #keptMax(): number {
+    return this.versionsMax + (this.pinned.has(this.oldest) ? snapshotLimits.versionsPinnedMax : 0);
   }
 
   #expire(): void {
     const expired = defined(this.kept.shift(), "more versions than one are kept");
     expired.isKept = false;
+    // Several expire at once when a pin ends, and the last batch deleted the records of one.
+    const { version, undoRecords: records } = expired;
+    if (records > 0) this.stale.push({ version, records });
     this.garbage.push(this.oldest.retired);
     this.oldest.retired = none;
   }

@@ -1,6 +1,7 @@
-import { assert, type Work } from "#base";
+import { assert, defined, type Work } from "#base";
 import type { CommittedState, StateWrite } from "../committed-state.ts";
 import { KeptState } from "./kept-state.ts";
+import { cutSnapshot, type SnapshotCut } from "./snapshot/cut-snapshot.ts";
 import { freeGarbage, Stage, type StagedState } from "./stage.ts";
 import { StateCore, type StateOptions } from "./state-core.ts";
 
@@ -37,6 +38,12 @@ export class VersionedState {
   at(version: bigint): CommittedState | undefined {
     const kept = this.#core.kept.find((each) => each.version === version);
     return kept === undefined ? undefined : new KeptState(this.#core, kept);
+  }
+
+  /** Cuts a kept version into chunks, beside the versions that are made meanwhile. */
+  snapshot(number: bigint, isStored: (hash: Uint8Array) => boolean): SnapshotCut {
+    const kept = this.#core.kept.find((each) => each.version === number);
+    return cutSnapshot(this.#core, { version: defined(kept, "the version is kept"), isStored });
   }
 
   /** The oldest version that can be read. */

@@ -9,6 +9,7 @@ import { readParams, startableParams, writeParams } from "./params.ts";
 import { consensusQueries } from "./queries.ts";
 
 export { blockBytesCarried, consensusKeeper, isCarried, startableParams } from "./params.ts";
+export { paramsKey as consensusParamsKey } from "./state-keys.ts";
 
 export function createConsensusModule(version: number): Module {
   return {

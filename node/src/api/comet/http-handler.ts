@@ -3,11 +3,10 @@
  * method runs is answered as CometBFT's handlers do.
  */
 import type { IncomingMessage } from "node:http";
-import type { Clock, Timers } from "#ports";
-import type { RpcBackend } from "./backend.ts";
+import type { Timers } from "#ports";
 import type { Dispatcher } from "./dispatcher.ts";
 import { endpointsPage } from "./endpoints-page.ts";
-import { readinessOf } from "./health.ts";
+import type { Readiness } from "./health.ts";
 import {
   answerToText,
   errorToText,
@@ -31,25 +30,22 @@ const plainText = "text/plain; charset=utf-8";
 const notFound: HttpReply = { status: 404, type: plainText, body: "404 page not found\n" };
 
 export class HttpHandler {
-  readonly #backend: RpcBackend;
+  readonly #readinessNow: () => Promise<Readiness>;
   readonly #dispatcher: Dispatcher;
   readonly #settings: RpcSettings;
-  readonly #clock: Clock;
   readonly #timers: Timers;
   readonly #bodies: RequestBodies;
 
   constructor(options: {
-    readonly backend: RpcBackend;
+    readonly readiness: () => Promise<Readiness>;
     readonly dispatcher: Dispatcher;
     readonly settings: RpcSettings;
     readonly held: ClientMemory;
-    readonly clock: Clock;
     readonly timers: Timers;
   }) {
-    this.#backend = options.backend;
+    this.#readinessNow = options.readiness;
     this.#dispatcher = options.dispatcher;
     this.#settings = options.settings;
-    this.#clock = options.clock;
     this.#timers = options.timers;
     const { bodyBytesMax } = options.settings;
     this.#bodies = new RequestBodies({ bodyBytesMax, tooLarge, held: options.held });
@@ -132,7 +128,7 @@ export class HttpHandler {
   }
 
   async #readiness(): Promise<HttpReply> {
-    const readiness = await readinessOf(this.#backend, this.#clock);
+    const readiness = await this.#readinessNow();
     if (readiness.kind === "ready") return { status: 200, type: json, body: '{"ready":true}' };
     const body = JSON.stringify({ ready: false, reasons: readiness.reasons });
     return { status: 503, type: json, body };

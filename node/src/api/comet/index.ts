@@ -17,3 +17,4 @@ export type {
 } from "./backend.ts";
 export type { AskSequencer } from "./rollup-methods.ts";
 export { createRpcServer } from "./rpc-server.ts";
+export { createSyncingServer } from "./syncing-server.ts";

@@ -125,7 +125,7 @@ async function status(backend: RpcBackend): Promise<Json> {
   };
 }
 
-function edgeToJson(edge: "latest" | "earliest", meta: BlockMeta | undefined): JsonObject {
+export function edgeToJson(edge: "latest" | "earliest", meta: BlockMeta | undefined): JsonObject {
   const { header, blockId } = meta ?? {};
   return {
     [`${edge}_block_hash`]: blockId === undefined ? "" : hexToJson(blockId.hash),
@@ -135,7 +135,7 @@ function edgeToJson(edge: "latest" | "earliest", meta: BlockMeta | undefined): J
   };
 }
 
-function nodeInfoToJson(info: NodeInfo): JsonObject {
+export function nodeInfoToJson(info: NodeInfo): JsonObject {
   return {
     protocol_version: {
       p2p: String(info.protocol.p2p),

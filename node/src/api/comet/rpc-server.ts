@@ -11,11 +11,14 @@ import {
   ClientMemory,
   limits,
   WebSocketHandler,
+  type Client,
   type RpcServer,
   type RpcSettings,
 } from "#api/http";
+import { readinessOf, type Readiness } from "./health.ts";
 import { HttpHandler } from "./http-handler.ts";
 import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
+import type { Routes } from "./route.ts";
 import { createRoutes } from "./routes.ts";
 import { Subscriptions } from "./subscriptions.ts";
 
@@ -33,8 +36,7 @@ export interface RpcServerOptions {
 }
 
 export function createRpcServer(options: RpcServerOptions): RpcServer {
-  const { backend, settings, clock, timers, log, metrics = noMetrics } = options;
-  const { held = new ClientMemory() } = options;
+  const { backend, settings, clock, timers } = options;
   const subscriptions = new Subscriptions({
     node: backend.node,
     timers,
@@ -49,16 +51,12 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
   });
   const rollup = options.sequencer === undefined ? {} : rollupMethods(options.sequencer);
   const routes = new Map([...comet, ...Object.entries(rollup)]);
-  const dispatcher = new Dispatcher({ routes, clock, log, metrics });
-  const http = new HttpHandler({ backend, dispatcher, settings, held, clock, timers });
-  const world = { held, clock, timers, log };
-  const sockets = new WebSocketHandler({
-    ...world,
-    replyTo: (text, client) => replyToFrame(dispatcher, { text, client }),
+  const server = serveRoutes({
+    ...options,
+    routes,
+    readiness: () => readinessOf(backend, clock),
     left: (client) => subscriptions.drop(client),
-    bodyBytesMax: settings.bodyBytesMax,
   });
-  const server = createListener({ ...world, settings, http, sockets, socketPath: "/websocket" });
   return {
     start: () => server.start(),
     stop: () => {
@@ -66,4 +64,25 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
       return server.stop();
     },
   };
+}
+
+export function serveRoutes(
+  options: Omit<RpcServerOptions, "backend"> & {
+    readonly routes: Routes;
+    readonly readiness: () => Promise<Readiness>;
+    readonly left: (client: Client) => void;
+  },
+): RpcServer {
+  const { routes, readiness, left, settings, clock, timers, log } = options;
+  const { metrics = noMetrics, held = new ClientMemory() } = options;
+  const dispatcher = new Dispatcher({ routes, clock, log, metrics });
+  const http = new HttpHandler({ readiness, dispatcher, settings, held, timers });
+  const world = { held, clock, timers, log };
+  const sockets = new WebSocketHandler({
+    ...world,
+    replyTo: (text, client) => replyToFrame(dispatcher, { text, client }),
+    left,
+    bodyBytesMax: settings.bodyBytesMax,
+  });
+  return createListener({ ...world, settings, http, sockets, socketPath: "/websocket" });
 }

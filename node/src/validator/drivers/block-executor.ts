@@ -88,7 +88,7 @@ export class BlockExecutor {
   /** valid(v): the block may come next, and the application takes it. */
   async accepts(named: Named): Promise<boolean> {
     const { application, log, metrics } = this.#world;
-    const verdict = await this.#validate(named);
+    const verdict = await this.#validate(named, "check");
     if (verdict.kind === "refused") {
       const { code, facts } = verdict.error;
       log.write("warn", "a proposed block is not valid", { code, ...facts });
@@ -102,10 +102,13 @@ export class BlockExecutor {
     return accepted;
   }
 
-  async #validate({ block, blockId }: Named): Promise<Result<Block, ReplicaError>> {
+  async #validate(
+    { block, blockId }: Named,
+    check: "check" | "checkDecided",
+  ): Promise<Result<Block, ReplicaError>> {
     const { crypto, evidence } = this.#world;
     await evidence.prepare(block.evidence, this.#state.consensusParams.evidence.maxBytes);
-    const judges = { crypto, evidence: (pieces: readonly Evidence[]) => evidence.check(pieces) };
+    const judges = { crypto, evidence: (pieces: readonly Evidence[]) => evidence[check](pieces) };
     const verdict = validateBlock(this.#state, { block, judges });
     if (verdict.kind === "ok") this.#valid = blockIdKey(blockId);
     return verdict;
@@ -133,7 +136,8 @@ export class BlockExecutor {
    * but came decided out of a peer's store is validated first.
    */
   async save({ block, blockId, parts, commit }: DecidedBlock): Promise<void> {
-    if (this.#valid !== blockIdKey(blockId)) agreed(await this.#validate({ block, blockId }));
+    if (this.#valid !== blockIdKey(blockId))
+      agreed(await this.#validate({ block, blockId }, "checkDecided"));
     await this.#world.blockStore.saveBlock({ block, blockId, parts, seenCommit: commit });
     const value = parts.reduce((sum, { bytes }) => sum + bytes.length, 0);
     this.#world.metrics.set("consensus_block_size_bytes", { value });

@@ -9,7 +9,7 @@ import {
   type EvidenceVerdict,
   type PastBlock,
 } from "@pyralog/chain/evidence";
-import type { Result } from "@pyralog/chain/base";
+import { ok, type Result } from "@pyralog/chain/base";
 import {
   createHeight,
   type Block,
@@ -42,6 +42,16 @@ export class EvidenceDriver {
   /** Whether a block may carry it. `prepare` must have read its heights. */
   check(evidence: readonly Evidence[]): Result<unknown, Error> {
     return this.#pool.check(evidence);
+  }
+
+  /**
+   * As `check`, for a decided block. A state-synced node whose peers lacked old headers takes the
+   * validators' word for evidence about them.
+   */
+  checkDecided(evidence: readonly Evidence[]): Result<unknown, Error> {
+    const verdict = this.#pool.check(evidence);
+    const isUnknown = verdict.kind === "refused" && verdict.error.code === "HEIGHT_UNKNOWN";
+    return isUnknown ? ok(undefined) : verdict;
   }
 
   /**
@@ -155,6 +165,10 @@ export class PastBlocks {
   }
 
   async #read(height: Height): Promise<PastBlock | undefined> {
+    if (height < this.#blockStore.base) {
+      const [block] = await this.#stateStore.history.load(height);
+      return block === undefined ? undefined : { ...block, time: block.header.time };
+    }
     const meta = await this.#blockStore.loadMeta(height);
     const validators =
       meta === undefined ? undefined : await this.#stateStore.loadValidators(height);

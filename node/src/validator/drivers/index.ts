@@ -10,4 +10,7 @@ export type { Node, NodeOptions, NodePorts } from "./node.ts";
 export { openHistory, type History } from "./open-history.ts";
 export { openNode, signRecordPath } from "./open-node.ts";
 export { runSliced } from "./sliced.ts";
+export { SnapshotServer } from "./state-sync/snapshot-server.ts";
+export { SyncProgress } from "./state-sync/sync-progress.ts";
+export { discardStateSync, hasBlocks, syncState } from "./state-sync/sync-state.ts";
 export { takingTurns } from "./taking-turns.ts";

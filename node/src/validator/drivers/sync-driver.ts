@@ -1,4 +1,5 @@
 /** Carries out what block sync asks for: frames, blocks out of the store, candidates, wake-ups. */
+import { isStateSyncFrame } from "@pyralog/chain/state-sync";
 import type { BlockSync, SyncEffect, SyncInput } from "@pyralog/chain/sync";
 import { concatBytes } from "@pyralog/chain/base";
 import { encodeCommit, type Height } from "@pyralog/chain/types";
@@ -25,6 +26,7 @@ export class SyncDriver {
   readonly #candidate: (candidate: Candidate) => void;
   readonly #drop: (peer: PeerId, reason: string) => void;
   readonly #loads: Mailbox<LoadBlock>;
+  #stateSync: ((peer: PeerId, bytes: Uint8Array) => void) | undefined;
 
   constructor(options: {
     readonly sync: BlockSync;
@@ -54,7 +56,19 @@ export class SyncDriver {
     return this.#sync.isCatchingUp;
   }
 
+  /** Frames of state sync share the stream. Without a receiver they count as malformed. */
+  serveStateSync(receive: (peer: PeerId, bytes: Uint8Array) => void): void {
+    this.#stateSync = receive;
+  }
+
   step(input: Timeless<SyncInput>): void {
+    if (
+      input.kind === "received" &&
+      this.#stateSync !== undefined &&
+      isStateSyncFrame(input.bytes)
+    ) {
+      return this.#stateSync(input.peer, input.bytes);
+    }
     const now = monotonicTime(this.#clock);
     for (const effect of this.#sync.step({ ...input, now })) this.#perform(effect);
   }

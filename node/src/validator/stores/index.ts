@@ -4,5 +4,6 @@
  */
 export { BlockStore } from "./block-store.ts";
 export { EventIndex, type EventSearch, type IndexedTx } from "./event-index/event-index.ts";
+export { SnapshotStore, type StoredSnapshot } from "./snapshot-store.ts";
 export { StateStore } from "./state-store.ts";
 export { Wal } from "./wal.ts";

@@ -28,6 +28,7 @@ import {
   storageError,
   type RecordEntry,
 } from "#storage";
+import { HistoryStore } from "./history-store.ts";
 import { ResultsPacker } from "./results/pack-results.ts";
 import { unpackResult, unpackResults } from "./results/packed-results.ts";
 
@@ -62,6 +63,7 @@ const countBytes = 8;
 const evidenceKind = "evidence/";
 
 export class StateStore {
+  readonly history: HistoryStore;
   readonly #records: RecordTable;
   readonly #packer = new ResultsPacker();
   /** Below it everything is going or gone. */
@@ -95,6 +97,7 @@ export class StateStore {
     records: RecordTable,
     known: { readonly base: Height; readonly first: bigint | undefined; readonly last: bigint },
   ) {
+    this.history = new HistoryStore(records);
     this.#records = records;
     this.#base = known.base;
     this.#first = known.first;
