@@ -52,6 +52,9 @@ program
   .description("print the agent's address and key, for `pyralog cluster agent`")
   .action(async () => print(await verbs.showAgent(home())));
 
+const validator = program.command("validator").description("manage signing and failover");
+verbs.defineValidator(validator, shell);
+
 const agent = program.command("agent").description("manage the keys of the cluster's agent");
 agent
   .command("rotate")

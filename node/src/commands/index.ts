@@ -24,6 +24,7 @@ export type {
   UpgradePlan,
 };
 
+export { defineValidator } from "./validator/define-validator.ts";
 export { programVersion } from "#config";
 export {
   defineConfigChanges,

@@ -26,6 +26,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `CHAIN_STARTED`: the genesis of a node that has started cannot change.
  * - `WALLET_REFUSED`: `pyralog`, run for the operator's key, failed.
  * - `JOIN_REFUSED`: the node at the RPC URL did not prove the trusted chain.
+ * - `FAILOVER_REFUSED`: the change to signing or failover is unsafe, or not possible now.
  * - `DATA_PRESENT`: the home holds data that would be lost.
  */
 export type CommandErrorCode =
@@ -48,6 +49,7 @@ export type CommandErrorCode =
   | "PARTITION_UNKNOWN"
   | "BACKUP_UNUSABLE"
   | "EPOCH_INVALID"
+  | "FAILOVER_REFUSED"
   | "AGENT_KEYS_TOO_MANY"
   | "ARGUMENT_INVALID"
   | "GENTX_INVALID"

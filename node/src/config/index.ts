@@ -40,6 +40,17 @@ export { createHome, type NewHome } from "./create-home.ts";
 export type { EtcdAccess } from "./etcd-access.ts";
 export { textFromEndpoints } from "./etcd-settings.ts";
 export { isEthereumUntouched } from "./ethereum-settings.ts";
+export {
+  failoverAddress,
+  failoverConflict,
+  failoverDefault,
+  failoverPath,
+  isPortOffset,
+  jsonFromFailover,
+  loadFailover,
+  type Failover,
+} from "./failover.ts";
+export { controlFile, type SignerStatus } from "./signer-status.ts";
 export { heightSigned } from "./height-signed.ts";
 export { homePaths, nodesOfNetworkHome, resolveHome, type HomePaths } from "./home.ts";
 export {

@@ -19,6 +19,7 @@ import { BackupError, loadIdEpoch, restoreState } from "#cluster/drivers";
 import { openTable } from "#io";
 import { epochMax } from "#cluster/obelisk";
 import { PortError } from "#ports";
+import { leaveOldCluster } from "../validator/restore-signing.ts";
 import { refuseExternal } from "./refuse-external.ts";
 
 export interface RestoreOptions {
@@ -68,12 +69,14 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
     throw error instanceof BackupError ? unusable(file, "no node of this project wrote it") : error;
   }
   await table.close();
+  const signing = await leaveOldCluster(home);
   if (existsSync(place)) renameSync(place, replaced);
   renameSync(unfinished, place);
   rmSync(replaced, { recursive: true, force: true });
   return (
     `${home} holds the data of ${file}, as the only member of a new cluster; ` +
     "start it, and let others join with `pyralogd cluster member add`\n" +
+    (signing === undefined ? "" : `${signing}\n`) +
     (epochBefore === undefined ? epochUnknown : "") +
     textFromEpoch(epoch)
   );

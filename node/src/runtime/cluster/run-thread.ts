@@ -33,6 +33,7 @@ import {
   type ClusterEvent,
   type ClusterOrder,
 } from "./thread-messages.ts";
+import { watchMembers } from "./watch-members.ts";
 
 export interface ThreadWorld {
   /** Another one for whoever must know what is written when. */
@@ -64,6 +65,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const table = await openTable(`${directory}/data.db`, { log, bufferBytes });
   const member = await createMember(order, { ...world, table, links });
   await member.start();
+  watchMembers(member, (view) => tell({ kind: "members", view }));
   const { crypto } = await loadCrypto();
   const chain = new ThreadChain({ order, member, crypto, log, tell });
   const { host, port } = config.listen;

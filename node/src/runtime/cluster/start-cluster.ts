@@ -2,6 +2,7 @@
 import { Worker } from "node:worker_threads";
 import { textFromTcpAddress, type NodeSetup } from "#config";
 import type { ChainGateway } from "#federation/cross-cluster";
+import type { ClusterView } from "#federation/sign-group";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { LinkControl, LogOptions } from "#io";
 import {
@@ -23,6 +24,7 @@ export function startCluster(parts: {
   /** None where the cluster takes no part in transactions across clusters. */
   readonly chain: ChainGateway | undefined;
   readonly inDoubt: InDoubtCount;
+  readonly membersChanged?: (view: ClusterView) => void;
   /** What the thread runs, if not the usual. */
   readonly entry?: URL | undefined;
   /** It was running and cannot go on. */
@@ -63,6 +65,7 @@ export function startCluster(parts: {
     thread.on("error", fail);
     thread.on("message", (news: ClusterEvent) => {
       if (news.kind === "failed") return fail(errorFromPortable(news.error));
+      if (news.kind === "members") return parts.membersChanged?.(news.view);
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);

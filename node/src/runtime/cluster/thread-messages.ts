@@ -5,6 +5,7 @@ import { EtcdError, type EtcdErrorCode } from "#cluster/external-etcd";
 import type { LinkConditions, LogOptions } from "#io";
 import { PortError, type PortErrorCode } from "#ports";
 import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
+import type { ClusterView } from "#federation/sign-group";
 
 export interface ClusterOrder {
   readonly config: ClusterConfig;
@@ -34,6 +35,7 @@ export type ClusterCall =
 
 export type ClusterEvent =
   | { readonly kind: "open" }
+  | { readonly kind: "members"; readonly view: ClusterView }
   | { readonly kind: "failed"; readonly error: PortableError }
   | ChainRequest;
 

@@ -1,0 +1,80 @@
+/** What the group's leader does about members and about its own role. Pure decisions. */
+import { signGroupLimits } from "./limits.ts";
+import type { ClusterView, Report, Seat } from "./messages.ts";
+
+/** A member that has reported lately, this one included. */
+export interface Reachable extends Seat {
+  readonly report: Report;
+}
+
+export interface Situation {
+  readonly self: Reachable;
+  readonly others: readonly Reachable[];
+  readonly seats: readonly Seat[];
+  readonly voters: ReadonlySet<number>;
+  /** Members whose log is nearly the leader's. */
+  readonly caughtUp: ReadonlySet<number>;
+}
+
+export interface SeatChange extends Seat {
+  readonly kind: "addLearnerNode" | "addNode" | "removeNode";
+}
+
+/** The next step towards the data cluster's membership. The leader never removes itself. */
+export function nextChange(situation: Situation): SeatChange | undefined {
+  const { self, others, seats, voters, caughtUp } = situation;
+  const members = clusterOf(situation)?.members;
+  if (members === undefined) return undefined;
+  const memberAt = (node: string) => members.find((member) => member.node === node);
+  const isReplaced = ({ id, node }: Seat): boolean =>
+    others.some((other) => other.node === node && other.id !== id);
+  const gone = seats.find(
+    (seat) => seat.id !== self.id && (memberAt(seat.node) === undefined || isReplaced(seat)),
+  );
+  if (gone !== undefined) return { kind: "removeNode", ...gone };
+  for (const { id, node } of others) {
+    const member = memberAt(node);
+    if (member === undefined || voters.has(id)) continue;
+    if (!seats.some((seat) => seat.id === id)) return { kind: "addLearnerNode", id, node };
+    if (!member.isLearner && caughtUp.has(id)) return { kind: "addNode", id, node };
+  }
+  return undefined;
+}
+
+/** Who should sign instead of a leader that was removed, lags, or has no peers on the chain. */
+export function betterSigner(situation: Situation): Reachable | undefined {
+  const { self } = situation;
+  const best = successors(situation).find(({ id }) => situation.caughtUp.has(id));
+  if (best === undefined) return undefined;
+  const isRemoved = !isMember(situation, self);
+  const isCutOff = self.report.peers === 0 && best.report.peers > 0 && !isBehind(best, [self]);
+  return isRemoved || isCutOff || isBehind(self, [best]) ? best : undefined;
+}
+
+/** The other voters that could sign, the best first. */
+export function successors(situation: Situation): readonly Reachable[] {
+  const rank = ({ report }: Reachable): bigint => 2n * report.height + (report.peers > 0 ? 1n : 0n);
+  return situation.others
+    .filter((other) => situation.voters.has(other.id) && isMember(situation, other))
+    .toSorted((one, other) => Number(rank(other) - rank(one)));
+}
+
+export function isBehind(member: Reachable, others: readonly Reachable[]): boolean {
+  const heightMin = member.report.height + BigInt(signGroupLimits.heightsBehindMin);
+  return others.some(({ report }) => report.height >= heightMin);
+}
+
+/** The newest view of this member's own cluster: its own may be old, as after its removal. */
+function clusterOf({ self, others }: Situation): ClusterView | undefined {
+  let newest = self.report.cluster;
+  for (const { report } of others) {
+    const { cluster } = report;
+    if (newest === undefined || cluster?.clusterId !== newest.clusterId) continue;
+    if (cluster.index > newest.index) newest = cluster;
+  }
+  return newest?.members.length === 0 ? undefined : newest;
+}
+
+function isMember(situation: Situation, { node }: Seat): boolean {
+  return clusterOf(situation)?.members.some((member) => member.node === node) ?? true;
+}
