@@ -20,6 +20,7 @@ import {
   reportOf,
   runAcrossSeed,
   runClusterSeed,
+  runFailoverSeed,
   runSeed,
   Tally,
   type FaultKind,
@@ -37,6 +38,7 @@ interface Arguments {
   readonly shields?: boolean;
   readonly cluster: boolean;
   readonly across: boolean;
+  readonly failover: boolean;
   readonly splits?: number;
   readonly minimise: boolean;
   readonly verbose: boolean;
@@ -90,6 +92,7 @@ const command = new Command("npm run sim --")
   .option("--shields", "people pay in private, whatever the seed draws")
   .option("--cluster", "run one cluster's members instead, and check all they answer", false)
   .option("--across", "run several clusters that pay one another through a chain", false)
+  .option("--failover", "run a cluster whose members take turns as one validator", false)
   .option("--splits <n>", "with --cluster: so often keys get a partition of their own", whole)
   .option("--minimise", "make a broken seed smaller while it stays broken", false)
   .option("--verbose", "print what the nodes log", false)
@@ -99,6 +102,7 @@ const {
   seed,
   cluster: isCluster,
   across: isAcross,
+  failover: isFailover,
   hours = 0,
   minimise: isToMinimise,
   verbose,
@@ -107,7 +111,8 @@ const {
 } = command.opts<Arguments>();
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const tally = new Tally();
-if (isAcross) await runAcross();
+if (isFailover) await runFailover();
+else if (isAcross) await runAcross();
 else if (isCluster) await runCluster();
 else if (splits !== undefined) command.error("error: --splits needs --cluster");
 else await runNetworks();
@@ -142,6 +147,19 @@ async function runAcross(): Promise<void> {
   const { committed, aborted, heights } = result;
   print(`sim: ${heights} heights, ${committed} transactions committed, ${aborted} aborted`);
   process.exitCode = result.violation === undefined ? 0 : 1;
+}
+
+async function runFailover(): Promise<void> {
+  const isMore = isCluster || isAcross || isToMinimise || splits !== undefined;
+  if (isMore || hours > 0 || Object.keys(fixed).length > 0) {
+    command.error("error: --failover takes --seed and --verbose alone");
+  }
+  const result = await runFailoverSeed({ seed }, verbose ? print : undefined);
+  const { faults, violation, heights, signatures, missed } = result;
+  print(`seed ${seed}: ${faults.join(" ")}`);
+  if (violation !== undefined) print(`broken: ${violation.stack ?? violation.message}`);
+  print(`sim: ${heights} heights, ${signatures} signatures, ${missed} missed at the last takeover`);
+  process.exitCode = violation === undefined ? 0 : 1;
 }
 
 async function runNetworks(): Promise<void> {

@@ -9,6 +9,7 @@ import { soakCeremony } from "./soak/ceremony.ts";
 import { soakCluster } from "./soak/cluster.ts";
 import { soakCorruption } from "./soak/corruption.ts";
 import { soakEndToEnd } from "./soak/e2e.ts";
+import { soakFailover } from "./soak/failover.ts";
 import { soakFailpoints } from "./soak/failpoints.ts";
 import { soakFlood } from "./soak/flood.ts";
 import { soakFuzz } from "./soak/fuzz.ts";
@@ -31,6 +32,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["cluster", soakCluster],
   ["corruption", soakCorruption],
   ["e2e", soakEndToEnd],
+  ["failover", soakFailover],
   ["failpoints", soakFailpoints],
   ["flood", soakFlood],
   ["fuzz", soakFuzz],

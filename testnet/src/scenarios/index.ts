@@ -21,6 +21,7 @@ export { Fleet, type Dial, type FleetNode, type FleetOptions } from "./fleet.ts"
 export { flood, floodGenesis, type FloodReport } from "./flood.ts";
 export { History } from "./history.ts";
 export { loseLeaders, type LeadersLost } from "./lose-leaders.ts";
+export { loseSigners, signerAmong } from "./lose-signers.ts";
 export { checkMoney, followMoney, supplyAtGenesis, type Money } from "./money.ts";
 export { checkAcknowledged, type Acknowledged } from "./payments.ts";
 export { PowerCuts } from "./power-cuts.ts";

@@ -24,6 +24,7 @@ export {
 } from "./cluster/across/index.ts";
 export { deeds } from "./churn.ts";
 export { contractDeeds } from "./contracts/index.ts";
+export { runFailoverSeed, type FailoverFault } from "./failover/index.ts";
 export { faultKinds, isFaultKind, type FaultKind } from "./faults/index.ts";
 export { fastTimeouts } from "./timeouts.ts";
 export { describeOptions, drawOptions, type FixedOptions, type SeedOptions } from "./options.ts";

@@ -3,6 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { acrossBugs } from "./across-bugs.ts";
 import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
+import { failoverBugs } from "./failover-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
 import type { SourceCopy } from "./source-copy.ts";
 import { storageBugs } from "./storage-bugs.ts";
@@ -14,6 +15,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...chainBugs,
   ...clusterBugs,
   ...acrossBugs,
+  ...failoverBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);

@@ -1,5 +1,6 @@
 /** A bug that is planted in a copy of the sources, and what must find it there. */
 import type {
+  FailoverFault,
   FixedAcrossOptions,
   FixedClusterOptions,
   FixedOptions,
@@ -28,6 +29,11 @@ export type Harness =
   | { readonly kind: "cluster"; readonly fixed: FixedClusterOptions }
   /** Seeds of several simulated clusters that a chain joins. */
   | { readonly kind: "across"; readonly fixed: FixedAcrossOptions }
+  /** Seeds of a simulated cluster that is one of four validators. */
+  | {
+      readonly kind: "failover";
+      readonly fixed: { readonly faults: readonly FailoverFault[]; readonly faultyMs: number };
+    }
   /** So many schedules for each seed, drawn out of the enumeration. */
   | {
       readonly kind: "twins";

@@ -12,6 +12,7 @@ import {
   exploreTwins,
   runAcrossSeed,
   runClusterSeed,
+  runFailoverSeed,
   runSeed,
   schedulesCount,
 } from "#simulator";
@@ -47,6 +48,10 @@ async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"
     }
     case "across": {
       const { violation } = await runAcrossSeed(drawAcrossOptions(seed, harness.fixed));
+      return violation === undefined ? undefined : described(violation);
+    }
+    case "failover": {
+      const { violation } = await runFailoverSeed({ seed, ...harness.fixed });
       return violation === undefined ? undefined : described(violation);
     }
     case "twins":
