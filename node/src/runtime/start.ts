@@ -47,7 +47,9 @@ import { InDoubtCount } from "./metrics/in-doubt-count.ts";
 import { openChainGateway } from "./open-chain-gateway.ts";
 import { openEthereum } from "./open-ethereum.ts";
 import { startCluster } from "./cluster/start-cluster.ts";
+import { openFailover, type RunningFailover } from "./failover/failover.ts";
 import { explainStart } from "./explain-start.ts";
+import { runSigning } from "./failover/run-signing.ts";
 import { assertLimits } from "./limit-relations.ts";
 import { createLimits } from "./limits-table.ts";
 import { measuredWire } from "./metrics/measured-wire.ts";
@@ -149,12 +151,14 @@ async function run(parts: Run): Promise<void> {
     crypto,
     node: { gasPrices: gasPricesMin, upgrades: setup.upgrades },
   });
+  const failover = await openFailover({ ...parts, ports });
   const node = await openNode({
     ports,
     genesis,
     application,
     crypto,
     secretKey: validatorKey.secretKey,
+    sharedRecord: failover?.group,
     timeouts: timeoutsOf(setup),
     mempool: mempoolLimitsOf(setup),
     blocksKept: config.app.blocksKeptMin,
@@ -175,6 +179,7 @@ async function run(parts: Run): Promise<void> {
     logs.module("node").write("info", "no block before the time of genesis: waiting", facts);
   }
   await node.start();
+  closing.unshift(await runSigning({ node, failover, metrics }));
   const inDoubt = new InDoubtCount(metrics);
   const served = { node, application, wire, info: inDoubt.shownIn(info), metrics };
   const rpcPort = await openRpc(parts, served);
@@ -182,7 +187,7 @@ async function run(parts: Run): Promise<void> {
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  await openCluster(parts, { inDoubt, node, application, crypto });
+  await openCluster(parts, { failover, inDoubt, node, application, crypto });
 }
 
 async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {
@@ -267,9 +272,11 @@ async function openRpc(
 async function openCluster(
   { setup, outer, logs, logOptions, links, failed, closing }: Run,
   {
+    failover,
     inDoubt,
     ...chainSide
   }: {
+    readonly failover: RunningFailover | undefined;
     readonly inDoubt: InDoubtCount;
     readonly node: Node;
     readonly application: Application;
@@ -293,6 +300,7 @@ async function openCluster(
       links,
       chain,
       inDoubt,
+      membersChanged: (view) => failover?.followCluster(view),
       entry,
       failed,
     });

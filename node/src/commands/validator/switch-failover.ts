@@ -1,7 +1,7 @@
 /** `pyralogd validator failover enable|disable`. */
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
-import { bytesFromText } from "@pyralog/chain/base";
+import { bytesFromText, emptyBytes } from "@pyralog/chain/base";
 import {
   failoverAddress,
   failoverConflict,
@@ -15,11 +15,23 @@ import {
   textFromTcpAddress,
   type Failover,
 } from "#config";
-import { groupPath, heightSignedOn, resumeSigning, turnOffSigning } from "#federation/sign-group";
+import {
+  heightSignedOn,
+  restoreSignState,
+  resumeSigning,
+  turnOffSigning,
+} from "#federation/sign-group";
 import { openDisk } from "#io";
 import type { Disk } from "#ports";
 import { signRecordPath } from "#validator/drivers";
-import { explainHold, holdInForce, loadSignHold, saveSignHold, SignStore } from "#validator/signer";
+import {
+  explainHold,
+  holdInForce,
+  loadSignHold,
+  saveSignHold,
+  signRecordIn,
+  SignStore,
+} from "#validator/signer";
 import { keyAddress } from "./key-address.ts";
 import { founderIn, refusal, withStoppedHome } from "./stopped-home.ts";
 
@@ -107,14 +119,14 @@ async function join({ home, data, failover }: Change, file: string): Promise<str
   }
   await saveFailover(home, failover);
   const { floor, hold } = await loadSignHold(data);
-  if (hold !== undefined) {
+  const isIntact = signRecordIn((await data.read(signRecordPath)) ?? emptyBytes) !== undefined;
+  if (hold !== undefined || !isIntact || address !== former) {
     // It gets the record from the running group, whose leader checks it against all votes seen.
-    await data.remove(groupPath);
+    await restoreSignState(data, { record: emptyBytes, hasFailover: true });
     await saveSignHold(data, { floor, hold: undefined });
   }
   if (address !== former) {
     const config = await openDisk(dirname(validatorKey));
-    await data.remove(groupPath);
     await config.replace(`priv_validator_key.${former}.json`, readFileSync(validatorKey));
     await config.replace(basename(validatorKey), readFileSync(file));
   }

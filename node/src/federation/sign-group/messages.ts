@@ -72,6 +72,8 @@ const reportWire = message("pyralog.failover.v1.Report", {
     message("pyralog.failover.v1.Place", { height: uint64(1), round: int32(2), step: string(3) }),
   ),
   cluster: optional(4, clusterViewWire),
+  /** Its signing is off until the operator resumes it. */
+  isHeld: bool(5),
 });
 export type Report = MessageValue<typeof reportWire>;
 

@@ -41,6 +41,7 @@ export interface OwnReport {
   readonly peers: number;
   readonly signed: SignPlace | undefined;
   readonly cluster: ClusterView | undefined;
+  readonly isHeld?: boolean;
 }
 
 export interface GroupMember {
@@ -110,6 +111,12 @@ export class SignGroup implements SharedRecord {
       if (id === lead) return { node, role: "leader", height };
       return { node, role: voters.has(id) ? "voter" : "learner", height };
     });
+  }
+
+  /** Whether the leader, if it is another member, has turned signing off. */
+  get isLeaderHeld(): boolean {
+    const { lead } = this.#replica.raft.status();
+    return this.#situation().others.some(({ id, report }) => id === lead && report.isHeld);
   }
 
   listen(listener: SharedRecordListener): void {
@@ -252,7 +259,11 @@ export class SignGroup implements SharedRecord {
     const { membership, progress, hardState } = replica.raft.status();
     const matchMin = Math.max(1, hardState.commit - 2);
     return {
-      self: { id: replica.id, node: this.#options.wire.self, report: this.#ownReport() },
+      self: {
+        id: replica.id,
+        node: this.#options.wire.self,
+        report: { isHeld: false, ...this.#ownReport() },
+      },
       others: this.#peers.reachable(replica),
       seats: replica.state.seats,
       voters: membership.voters[0],

@@ -117,6 +117,7 @@ export class RunningFailover {
         peers: ports.wire.peers().length,
         signed: node.signer.seen,
         cluster: this.#cluster,
+        isHeld: node.signer.hold !== undefined,
       }));
     } catch (error) {
       if (!(error instanceof PortError) || error.code !== "LISTEN_FAILED") throw error;
@@ -152,6 +153,7 @@ export class RunningFailover {
   }
 
   #whyWaiting(heights: { readonly floor: bigint; readonly next: bigint }): string | undefined {
+    if (this.group.isLeaderHeld) return "the signer has turned signing off; ask it for its status";
     if (this.#leader() !== undefined) {
       const { floor, next } = heights;
       return next < floor ? `signing resumes at height ${floor}; the next is ${next}` : undefined;
