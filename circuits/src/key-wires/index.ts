@@ -71,7 +71,7 @@ export const updateParamsWire = message(name("MsgUpdateParams"), {
   params: embedded(2, paramsWire),
 });
 
-/** Served at `/pyralog.proofkeys.v1.Query/METHOD`. */
+/** The methods of the service `pyralog.proofkeys.v1.Query`. */
 export const queryWires = {
   Params: {
     request: message(name("QueryParamsRequest"), {}),

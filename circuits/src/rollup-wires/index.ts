@@ -177,8 +177,8 @@ export const commitmentWire = message(name("Commitment"), {
 const page = { rollupId: uint64(1), from: uint64(2), limit: uint32(3) };
 
 /**
- * Served at `/pyralog.rollup.v1.Query/METHOD`. Ids start at 1; in a query, 0 stands for the newest
- * rollup.
+ * The methods of the service `pyralog.rollup.v1.Query`. Ids start at 1; in a query, 0 stands for
+ * the newest rollup.
  */
 export const queryWires = {
   Params: {

@@ -34,7 +34,7 @@ import { anyOf, outcome } from "../proof-keys/a-registry.ts";
 export const queueFee = 100n;
 export const deadline = 8;
 export const inclusion = 3;
-export const keyHash = 77n;
+const keyHash = 77n;
 export const people = [alice, bob, carol] as const;
 
 export type Submission = ReturnType<typeof wires.submitBatchesWire.decode>;
