@@ -91,6 +91,7 @@ export {
 } from "./module/module.ts";
 export { Overlay, StateFailure } from "./state/overlay.ts";
 export { paginate, type Page } from "./query/pagination.ts";
+export { storeKeysWire } from "./query/store-keys.ts";
 export { QueryError } from "./query/query-error.ts";
 export { refusals, TxError, type Refusal } from "./module/refusals.ts";
 export { coinToAmino, directSignBytes } from "./tx/sign-bytes.ts";

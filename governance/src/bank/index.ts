@@ -10,6 +10,7 @@ import { bankMessages, type BankServices } from "./handler.ts";
 import { bankInvariants } from "./invariants.ts";
 import { bankQueries } from "./queries.ts";
 
+export * as bankKeys from "./state-keys.ts";
 export { createCoinKeeper } from "./balances.ts";
 export { isSendEnabled } from "./params.ts";
 export type { BankServices } from "./handler.ts";

@@ -13,6 +13,7 @@ import { clearCancelDest } from "./params.ts";
 import { govQueries } from "./queries.ts";
 import { tryProposal } from "./try-proposal.ts";
 
+export * as govKeys from "./state-keys.ts";
 export * as govWires from "./wire.ts";
 export type { GovServices } from "./conclude.ts";
 export { readProposal } from "./proposals.ts";

@@ -9,6 +9,7 @@ import { exportGenesis, initGenesis } from "./genesis.ts";
 import { membershipMessages } from "./handler.ts";
 import { membershipQueries } from "./queries.ts";
 
+export * as membershipKeys from "./state-keys.ts";
 export * as membershipWires from "./wire.ts";
 export { admitFounder } from "./genesis.ts";
 export { clusterKeeper, isAdmitted } from "./registry.ts";

@@ -20,6 +20,7 @@ import { completeRedelegations } from "./redelegations.ts";
 import { completeUnbondings } from "./unbondings.ts";
 import { completeValidators, updateValidatorSet } from "./validator-set.ts";
 
+export * as stakingKeys from "./state-keys.ts";
 export * as stakingWires from "./wire.ts";
 export type { StakingHooks, StakingServices, ValidatorNames } from "./hooks.ts";
 export { consensusAddressOf, isBonded, type Validator } from "./validators.ts";

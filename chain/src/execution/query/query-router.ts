@@ -15,6 +15,7 @@ import { Overlay } from "../state/overlay.ts";
 import { answered, refusedAnswer } from "./query-answer.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { answerSimulate, simulatePath } from "./simulate.ts";
+import { answerStoreKeys } from "./store-keys.ts";
 import { createTrial } from "./trial.ts";
 
 const proofType = "ics23:pyralog";
@@ -81,6 +82,10 @@ function* answer(
   if (first === "store" && second !== undefined && third === "key") {
     return storeAnswer(request, { state, environment, module: second });
   }
+  if (first === "store" && third === "keys") {
+    const prefix = concatBytes([bytesFromText(`${second}/`), request.data]);
+    return { value: yield* answerStoreKeys(state, prefix) };
+  }
   if (first === "app" && second === "version") return { value: bytesFromText(applicationVersion) };
   const block = environment.facts(createHeight(state.version), source.time);
   if (request.path === simulatePath) {
@@ -106,7 +111,8 @@ function storeAnswer(
   },
 ): Answer {
   const { state, environment, module } = source;
-  if (!environment.stores.has(module)) {
+  // That a module is not there yet can be proved as well.
+  if (!environment.stores.has(module) && !request.prove) {
     throw new TxError(refusals.UNKNOWN_REQUEST, `no such store: ${module.slice(0, 64)}`);
   }
   const key = concatBytes([bytesFromText(`${module}/`), request.data]);
