@@ -15,7 +15,7 @@ export const layers: readonly (readonly string[])[] = [
     "node/cluster/raft",
     "node/cluster/obelisk",
   ],
-  ["chain/gossip", "chain/sync"],
+  ["chain/gossip", "chain/sync", "chain/state-sync"],
   ["chain/replica", "chain/execution", "node/storage", "node/cluster/mvcc"],
   ["chain/modules"],
   ["governance/bank", "circuits/wires", "circuits/key-wires", "circuits/rollup-wires"],
@@ -32,12 +32,13 @@ export const layers: readonly (readonly string[])[] = [
   ["circuits/verifier", "circuits/prover"],
   ["circuits/ceremony"],
   ["circuits/proof-keys"],
-  ["circuits/shielded", "circuits/rollup", "contracts"],
+  ["circuits/shielded", "circuits/rollup", "circuits/rollup-reader", "contracts"],
   ["node/cluster/auth", "node/cluster/partitions", "node/cluster/stores"],
   ["node/cluster/machine", "node/validator/app", "node/validator/stores", "node/validator/signer"],
   ["node/cluster/drivers", "node/validator/drivers", "node/config", "node/io"],
+  ["node/validator/sequencer"],
   ["node/cluster/external-etcd"],
-  ["node/federation/cross-cluster"],
+  ["node/federation/cross-cluster", "node/federation/sign-group"],
   ["node/api/http", "node/api/grpc"],
   ["node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum"],
@@ -111,6 +112,7 @@ export const pure: readonly string[] = [
   "node/src/cluster/raft/",
   "node/src/federation/cross-cluster/machine/",
   "node/src/validator/app/",
+  "node/src/validator/sequencer/machine/",
 ];
 
 /** Folders that wait on their ports but know no clock and no chance of their own. */
@@ -120,6 +122,7 @@ export const portsOnly: readonly string[] = [
   "node/src/federation/",
   "node/src/storage/",
   "node/src/validator/drivers/",
+  "node/src/validator/sequencer/",
   "node/src/validator/signer/",
   "node/src/validator/stores/",
 ];

@@ -18,6 +18,7 @@ const walletSettings: Readonly<Record<SettingName, string>> = {
   from: "Default for `--from`.",
   "gas-price": "Price per unit of gas, unless `--fees` is given. Without it: `1000000000apyr`.",
   prefix: "Bech32 prefix of addresses. Without it: the local network's, else `pyr`.",
+  sequencer: "Default for `rollup --sequencer`. Without it: the node.",
 };
 
 export function configurationPage(): string {

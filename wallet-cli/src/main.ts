@@ -11,6 +11,7 @@ import {
   defineData,
   defineGov,
   defineProver,
+  defineRollup,
   defineShield,
   defineStake,
   defineValidator,
@@ -59,6 +60,7 @@ defineCluster(
 defineShield(program.command("shield").description("private payments"));
 defineCeremony(program.command("ceremony").description("the trusted setup of a circuit's keys"));
 defineProver(program.command("prover").description("the local zk-SNARK prover"));
+defineRollup(program.command("rollup").description("batched payments in the zk-SNARK rollup"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineConfig(program.command("config").description("the wallet's settings"));
@@ -178,7 +180,7 @@ function defineConfig(config: Command): void {
     .action(run(({ commands, context }) => commands.showConfig(context)));
   config
     .command("get <name>")
-    .description("show a setting: node, from, gas-price or prefix")
+    .description("show a setting: node, from, gas-price, prefix or sequencer")
     .action(run(({ commands, context, args: [name = ""] }) => commands.getSetting(context, name)));
   config
     .command("set <name> <value>")

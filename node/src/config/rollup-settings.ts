@@ -4,6 +4,8 @@ import { count, duration, flag, text, type ReadSetting } from "./setting.ts";
 
 export interface RollupConfig {
   readonly isSequencer: boolean;
+  /** 0 stands for the newest. */
+  readonly rollupId: bigint;
   /** In the chain's base denomination. */
   readonly operationFee: bigint;
   readonly operationsMax: number;
@@ -22,6 +24,9 @@ export function rollup(read: ReadSetting): RollupConfig {
         initial: false,
         about: "Accept rollup operations, prove batches and submit them from the agent's account.",
       }),
+    ),
+    rollupId: BigInt(
+      read(place, count("id", { initial: 0, about: "The rollup to serve; 0 is the newest." })),
     ),
     operationFee: read(
       place,

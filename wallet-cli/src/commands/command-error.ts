@@ -17,6 +17,11 @@ import { ChainError } from "@pyralog/chain/base";
  * - `POOL_CLOSED`: the chain has no shielded pool yet.
  * - `RECEIPT_FALSE`: the chain holds no payment as the receipt tells it.
  * - `RECORD_PROOF_FALSE`: a record's proof does not match a commitment on the chain.
+ * - `ROLLUP_UNKNOWN`: the chain has no such rollup.
+ * - `ROLLUP_FROZEN`: the rollup takes no more batches; only exits are possible.
+ * - `NO_SEQUENCER`: no sequencer of this rollup answers at the URL.
+ * - `OPERATION_REFUSED`: the sequencer did not accept the signed operation.
+ * - `OPERATION_DROPPED`: an accepted operation became invalid before a batch held it.
  * - `CALL_FAILED`: a contract would not do what it is asked, so nothing was sent.
  * - `CONTRACT_UNKNOWN`: there is no contract at the address.
  * - `ACCOUNT_UNKNOWN`: the chain has no such account, so it cannot pay.
@@ -38,6 +43,11 @@ export type CommandErrorCode =
   | "POOL_CLOSED"
   | "RECEIPT_FALSE"
   | "RECORD_PROOF_FALSE"
+  | "ROLLUP_UNKNOWN"
+  | "ROLLUP_FROZEN"
+  | "NO_SEQUENCER"
+  | "OPERATION_REFUSED"
+  | "OPERATION_DROPPED"
   | "CALL_FAILED"
   | "CONTRACT_UNKNOWN"
   | "ACCOUNT_UNKNOWN";

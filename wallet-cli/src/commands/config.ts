@@ -26,7 +26,7 @@ export function setSetting(
   setting: { readonly name: string; readonly value: string },
 ): void {
   const name = nameFrom(setting.name);
-  if (name === "node" && !URL.canParse(setting.value)) {
+  if ((name === "node" || name === "sequencer") && !URL.canParse(setting.value)) {
     throw usage(`"${setting.value}" is no URL; write one such as http://127.0.0.1:26657`);
   }
   saveSettings(context.home, { ...context.settings, [name]: setting.value });

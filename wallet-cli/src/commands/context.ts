@@ -32,6 +32,12 @@ export interface GlobalOptions {
   readonly passwordFile?: string;
   /** Only of commands that prove: a file or URL. */
   readonly provingKey?: string | undefined;
+  /** Only of `rollup` commands. */
+  readonly sequencer?: string;
+  readonly rollup?: string;
+  readonly timeout?: string;
+  /** As `fees`, but for a signed rollup operation alone. Only programs set it. */
+  readonly operationFee?: string;
 }
 
 /** An account, by whichever of its names the user gave. */

@@ -67,6 +67,15 @@ export {
   syncShielded,
   withdrawShielded,
 } from "./shield/verbs.ts";
+export {
+  depositToRollup,
+  exitRollup,
+  rebuildRollup,
+  sendInRollup,
+  showRollupBalance,
+  showRollupStatus,
+  withdrawFromRollup,
+} from "./rollup/verbs.ts";
 export type { DataPlace } from "./data/on-node.ts";
 export { getRecords, putRecord, watchRecords } from "./data/records.ts";
 export { deleteRecords } from "./data/delete.ts";

@@ -6,7 +6,7 @@ import { readTextFile } from "#keystore";
 import { usage } from "./command-error.ts";
 import { assertNoRepeats, isObject } from "./json-input.ts";
 
-export const settingNames = ["node", "from", "gas-price", "prefix"] as const;
+export const settingNames = ["node", "from", "gas-price", "prefix", "sequencer"] as const;
 export type SettingName = (typeof settingNames)[number];
 export type Settings = Readonly<Partial<Record<SettingName, string>>>;
 

@@ -1,7 +1,7 @@
 /** The context in which the wallet's steps run for a program: no home, no output, no questions. */
 import { fileURLToPath } from "node:url";
 import type { Rpc } from "#client";
-import { Context, refuseSecrets, type Prompter, type Prover } from "#commands";
+import { Context, refuseSecrets, type GlobalOptions, type Prompter, type Prover } from "#commands";
 import { addressFromText, Output } from "#render";
 
 /** There is no such folder. */
@@ -21,12 +21,17 @@ export function contextOf(
     readonly cacheDirectory?: string;
     readonly provingKey?: string | undefined;
     readonly prover?: Prover | undefined;
+    /** What a person would give on the command line. */
+    readonly flags?: GlobalOptions;
   } = {},
 ): Context {
-  const { memo = "", provingKey, ...parts } = options;
+  const { memo = "", provingKey, flags, ...parts } = options;
   const silent = { write: () => undefined };
   const output = new Output({ json: false, streams: { out: silent, error: silent } });
-  return new Context({ home, memo, provingKey }, { ...parts, rpc, output, prompter: nobody });
+  return new Context(
+    { ...flags, home, memo, provingKey },
+    { ...parts, rpc, output, prompter: nobody },
+  );
 }
 
 /** A text that may be anything: a secret that strayed here is not repeated by an error. */

@@ -28,6 +28,11 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc), request),
     waitAcross: (hash) => waitAcross(contextOf(rpc), hash),
+    async rollup(account, options) {
+      assertAccount(account);
+      const { openRollup } = await import("./rollup.ts");
+      return openRollup(account, { ...options, rpc });
+    },
     async shielded(account, options) {
       assertAccount(account);
       // The notes' hash function takes longer to load than a public payment takes in all.

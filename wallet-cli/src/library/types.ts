@@ -1,5 +1,8 @@
 /** The types of `pyralog-network/client`. */
 import type { Account } from "./account.ts";
+import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
+
+export type * from "./rollup-types.ts";
 
 export interface Payment {
   readonly from: Account;
@@ -60,6 +63,8 @@ export interface Client {
   sendAcross(request: AcrossTransaction): Promise<AcrossOutcome>;
   /** Waits for the outcome of the cross-cluster transaction with this hash. */
   waitAcross(hash: string): Promise<AcrossOutcome>;
+  /** Opens an account's place in the rollup: the same that `pyralog rollup` sees. */
+  rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
   /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
   shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
 }

@@ -11,7 +11,7 @@ import {
   finish,
   hexFromBytes,
 } from "@pyralog/chain/base";
-import type { FinalizeBlockRequest, FinalizeBlockResponse } from "@pyralog/chain/abci";
+import type { FinalizeBlockRequest, FinalizeBlockResponse, OwedProof } from "@pyralog/chain/abci";
 import { bytesFromBech32, sha256 } from "@pyralog/chain/crypto";
 import {
   createAddress,
@@ -42,6 +42,8 @@ export class WholeChain implements Rpc {
   readonly silent = new Set<string>();
   /** Members of the engine's set that the staking module does not know. */
   readonly unstaked = new Set<string>();
+  /** Judges the proofs that a transaction carries. */
+  isValid: (proof: OwedProof) => boolean = () => false;
   readonly #chain: Chain;
   readonly #txs = new Map<
     string,
@@ -70,10 +72,22 @@ export class WholeChain implements Rpc {
 
   /** In the next block, which gives it a success. */
   does(from: Person, message: AnyMessage): void {
+    const { code, log } = this.tries(from, message);
+    assert.deepEqual([code, log], [0, ""]);
+  }
+
+  /** In the next block, whatever becomes of it. */
+  tries(from: Person, message: AnyMessage): TxResult {
     const sequences = [this.#chain.account(from).sequence];
-    const tx = this.#chain.tx({ messages: [message], signers: [from], sequences, gas: 2_000_000n });
-    const [result] = this.#block([tx]);
-    assert.deepEqual([result?.code, result?.log], [0, ""]);
+    const tx = this.#chain.tx({
+      messages: [message],
+      signers: [from],
+      sequences,
+      gas: 10_000_000n,
+    });
+    const { owed = [] } = this.#chain.check(tx, "trial");
+    this.#chain.application.settle(owed.map((one) => ({ id: one.id, isValid: this.isValid(one) })));
+    return defined(this.#block([tx])[0], "a block answers for each tx");
   }
 
   blocks(count: number): void {

@@ -2,11 +2,7 @@
  * The verbs of `pyralog shield`, each loaded when it is called: the hash that notes are made with
  * takes longer to load than most commands take in all.
  */
-type Verb<Values extends readonly unknown[]> = (...values: Values) => Promise<void>;
-
-function later<Values extends readonly unknown[]>(load: () => Promise<Verb<Values>>): Verb<Values> {
-  return async (...values) => (await load())(...values);
-}
+import { later } from "../later.ts";
 
 export const depositShielded = later(async () => (await import("./deposit.ts")).depositShielded);
 export const disclose = later(async () => (await import("./disclose.ts")).disclose);

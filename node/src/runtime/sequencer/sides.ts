@@ -1,0 +1,15 @@
+/** What the node's main thread and the sequencer's thread offer each other. */
+import type { AskSequencer } from "#api/comet";
+import type { Log, Metrics } from "#ports";
+import type { OperationStore, SequencerPorts } from "#validator/sequencer";
+
+export type MainSide = Pick<SequencerPorts, "query" | "submit"> &
+  OperationStore &
+  Metrics &
+  Log & { readonly failed: (message: string) => void };
+
+export interface ThreadSide {
+  readonly block: () => Promise<void>;
+  readonly ask: AskSequencer;
+  readonly stop: () => Promise<void>;
+}

@@ -1,0 +1,48 @@
+/**
+ * The entry of the sequencer's thread. A signature check or a tree update takes tens of
+ * milliseconds, which the event loop of consensus cannot spare.
+ */
+import { performance } from "node:perf_hooks";
+import { parentPort, workerData } from "node:worker_threads";
+import { defined } from "@pyralog/chain/base";
+import { prepareKey, proveCircuit } from "@pyralog/circuits/prover";
+import { SequencerDriver, type SequencerOptions, type SequencerProver } from "#validator/sequencer";
+import { Channel } from "./channel.ts";
+import type { MainSide, ThreadSide } from "./sides.ts";
+
+const prover: SequencerProver = {
+  async prepareKey({ batchSize, ...options }) {
+    await prepareKey({ name: "rollup", batchSize }, options);
+  },
+  async prove({ input }, { batchSize, ...options }) {
+    return (await proveCircuit({ circuit: { name: "rollup", batchSize }, input }, options)).proof;
+  },
+};
+
+const main = new Channel<MainSide>(defined(parentPort ?? undefined, "this is a thread"), {
+  block: async () => (await driver).block(),
+  ask: async (call) => (await driver).ask(call),
+  stop: async () => (await driver).stop(),
+} satisfies ThreadSide);
+
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the main thread sends it
+const driver: Promise<SequencerDriver> = SequencerDriver.open(workerData as SequencerOptions, {
+  query: (path, data) => main.call("query", path, data),
+  submit: (message) => main.call("submit", message),
+  store: {
+    load: () => main.call("load"),
+    save: (operation) => main.call("save", operation),
+    erase: (sequences) => main.call("erase", sequences),
+  },
+  prover,
+  clock: { monotonicMs: () => performance.now() },
+  log: { write: (...line) => void main.call("write", ...line) },
+  metrics: {
+    count: (name, sample) => void main.call("count", name, sample),
+    set: (name, sample) => void main.call("set", name, sample),
+    observe: (name, sample) => void main.call("observe", name, sample),
+  },
+  failed: (error) => void main.call("failed", String(error)),
+});
+
+await driver;

@@ -1,0 +1,73 @@
+/** What goes into the sequencer's machine, and what comes out. */
+import type { Batch, VerifiedIntent } from "@pyralog/circuits/accounts";
+import type { RollupView } from "@pyralog/circuits/rollup-reader";
+import type { Outcome, PooledOperation } from "./pool.ts";
+
+export interface MachineOptions {
+  readonly chainId: string;
+  /** The address that pays for the batches and receives their fees. */
+  readonly payer: Uint8Array;
+  readonly operationFee: bigint;
+  readonly operationsMax: number;
+  readonly batchDelayMs: number;
+}
+
+export interface ProvedBatch {
+  readonly batch: Batch;
+  readonly proof: Uint8Array;
+}
+
+export type SubmitOutcome =
+  | { readonly kind: "included" }
+  /** The proofs are still good. */
+  | { readonly kind: "unfunded" | "lost"; readonly reason: string }
+  /** The chain refused the message. */
+  | { readonly kind: "refused"; readonly reason: string };
+
+export type SequencerInput =
+  /** After each block. `settled` names the pooled operations that new batches made final. */
+  | {
+      readonly kind: "chain";
+      readonly view: RollupView;
+      readonly settled: ReadonlyMap<string, Outcome>;
+    }
+  | { readonly kind: "operation"; readonly hash: string; readonly intent: VerifiedIntent }
+  | { readonly kind: "key-ready"; readonly job: number }
+  | { readonly kind: "proved"; readonly job: number; readonly proof: Uint8Array }
+  | {
+      readonly kind: "prover-failed";
+      readonly job: number;
+      readonly reason: string;
+      /** The circuit refused the batch, as opposed to a missing key or a killed process. */
+      readonly isUnprovable: boolean;
+    }
+  | { readonly kind: "submitted"; readonly outcome: SubmitOutcome };
+
+export interface ProverJob {
+  readonly job: number;
+  readonly keyId: string;
+  readonly batchSize: number;
+}
+
+export interface Refusal {
+  readonly code: string;
+  readonly message: string;
+}
+
+export type SequencerEffect =
+  /** Synced before any later effect. */
+  | { readonly kind: "save"; readonly operation: PooledOperation }
+  | {
+      readonly kind: "erase";
+      readonly removed: readonly (readonly [PooledOperation, Outcome])[];
+    }
+  /** The answer to an `operation` input; without a refusal it is accepted. */
+  | { readonly kind: "answer"; readonly refusal?: Refusal }
+  | ({ readonly kind: "prepare-key" } & ProverJob)
+  | ({ readonly kind: "prove"; readonly batch: Batch } & ProverJob)
+  | { readonly kind: "stop-prover" }
+  | {
+      readonly kind: "submit";
+      readonly rollupId: bigint;
+      readonly batches: readonly ProvedBatch[];
+    };

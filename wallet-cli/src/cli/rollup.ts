@@ -1,0 +1,67 @@
+import type { Command } from "commander";
+import { run } from "./run.ts";
+
+const rollupHelp = `
+A sequencer proves batches of payments, and the chain verifies one proof a batch:
+  pyralog rollup deposit 10pyr --from alice
+  pyralog rollup send bob 3pyr --from alice
+  pyralog rollup balance --from bob
+Commands wait until the chain has the batch. With --wait pool they return once the
+operation is accepted, which is not final.`;
+
+export function defineRollup(rollup: Command): void {
+  rollup
+    .option("--sequencer <url>", "the sequencer's RPC URL (default: the node's)")
+    .option("--timeout <seconds>", "how long to wait until final (default: 1800)")
+    .option("--rollup <id>", "which rollup (default: the newest; for exit, all)")
+    .addHelpText("after", rollupHelp);
+  definePayments(rollup);
+  rollup
+    .command("balance [who]")
+    .description("show a final rollup balance, from chain data")
+    .action(run(({ commands, context, args: [who] }) => commands.showRollupBalance(context, who)));
+  rollup
+    .command("status [hash]")
+    .description("show the rollup and its sequencer, or one operation")
+    .action(
+      run(
+        ({ commands, context, args: [hash] }) => commands.showRollupStatus(context, hash),
+        "hash",
+      ),
+    );
+  rollup
+    .command("exit")
+    .description("take all your coins out without a sequencer, by whichever steps are due")
+    .action(run(({ commands, context }) => commands.exitRollup(context)));
+  rollup
+    .command("rebuild")
+    .description("restore the account tree from chain data alone, and check its root")
+    .action(run(({ commands, context }) => commands.rebuildRollup(context)));
+}
+
+function definePayments(rollup: Command): void {
+  rollup
+    .command("deposit <amount>")
+    .description("move coins from your account into the rollup")
+    .action(
+      run(({ commands, context, args: [amount = ""] }) =>
+        commands.depositToRollup(context, amount),
+      ),
+    );
+  rollup
+    .command("send <who> <amount>")
+    .description("pay a key name or an address inside the rollup: rollup send bob 1.5pyr")
+    .action(
+      run(({ commands, context, args: [to = "", amount = ""] }) =>
+        commands.sendInRollup(context, { to, amount }),
+      ),
+    );
+  rollup
+    .command("withdraw <amount>")
+    .description("move coins from the rollup back to your account")
+    .action(
+      run(({ commands, context, args: [amount = ""] }) =>
+        commands.withdrawFromRollup(context, amount),
+      ),
+    );
+}

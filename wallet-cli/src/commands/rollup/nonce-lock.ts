@@ -1,0 +1,39 @@
+/**
+ * Commands that share a home take turns from asking for a nonce until the sequencer has the
+ * operation. Otherwise two equal payments would be one, and both commands would report success.
+ * Signing again after a conflict is no remedy: a sequencer could then execute both signatures.
+ */
+import { mkdirSync, rmSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { hexFromBytes } from "@pyralog/chain/base";
+
+/** Older locks are of processes that were killed. A holder makes two calls with time limits. */
+const ageMsMax = 60_000;
+const pauseMs = 25;
+
+export async function withNonceLock<Value>(
+  { directory, owner }: { readonly directory: string; readonly owner: Uint8Array },
+  work: () => Promise<Value>,
+): Promise<Value> {
+  const path = join(directory, "rollup", `${hexFromBytes(owner)}.lock`);
+  mkdirSync(join(directory, "rollup"), { recursive: true });
+  while (!tryLock(path)) await sleep(pauseMs);
+  try {
+    return await work();
+  } finally {
+    rmSync(path, { recursive: true, force: true });
+  }
+}
+
+function tryLock(path: string): boolean {
+  try {
+    mkdirSync(path);
+    return true;
+  } catch (error) {
+    if (!(error instanceof Error && "code" in error && error.code === "EEXIST")) throw error;
+    const lockedMs = statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? Date.now();
+    if (Math.abs(Date.now() - lockedMs) > ageMsMax) rmSync(path, { recursive: true, force: true });
+    return false;
+  }
+}

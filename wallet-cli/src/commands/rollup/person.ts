@@ -1,0 +1,26 @@
+/** Who acts in a rollup. The account's own secret key also gives the key that signs operations. */
+import { keysFromSecret, type RollupKeys } from "@pyralog/circuits/accounts";
+import type { Chain } from "#client";
+import type { StoredKey } from "#keystore";
+import type { Context } from "../context.ts";
+import { FollowedRollup } from "./followed-rollup.ts";
+
+export interface RollupPerson {
+  readonly chain: Chain;
+  /** The owner of the rollup account. */
+  readonly key: StoredKey;
+  readonly secretKey: Uint8Array;
+  readonly keys: RollupKeys;
+  /** The newest rollup, or that of `--rollup`. */
+  readonly rollup: FollowedRollup;
+}
+
+/** Asks for the password, once for the whole command. */
+export async function rollupPerson(context: Context): Promise<RollupPerson> {
+  const chain = await context.chain();
+  const key = context.keystore.show(context.fromName());
+  context.assertUsable(key.name, chain);
+  const rollup = await FollowedRollup.open(context);
+  const { secretKey } = await context.unlock(key.name);
+  return { chain, key, secretKey, keys: keysFromSecret(secretKey), rollup };
+}

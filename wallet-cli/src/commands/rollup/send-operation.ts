@@ -1,0 +1,158 @@
+/** A signed operation: preview, question, key registration if needed, submission, finality. */
+import { feeEnd, signIntent, type Action, type SignedIntent } from "@pyralog/circuits/accounts";
+import { operationHashOf, withQueue } from "@pyralog/circuits/rollup-reader";
+import { CommandError, usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { partyText } from "../tx/preview.ts";
+import { awaitOperation, refusedBySequencer } from "./await-operation.ts";
+import { agree, sendMessage, type DraftedMessage } from "./chain-message.ts";
+import { amountIn, textOf } from "./coins.ts";
+import { draftDeposit } from "./deposit.ts";
+import { withNonceLock } from "./nonce-lock.ts";
+import type { RollupPerson } from "./person.ts";
+import { notFinal, type Sent } from "./sent.ts";
+import { SequencerClient, unlessMissing, type SequencerStatus } from "./sequencer-client.ts";
+import { Waiting } from "./waiting.ts";
+
+export interface OperationPlan {
+  readonly person: RollupPerson;
+  readonly operation: Action;
+  /** In plain words, a line each. */
+  readonly doing: readonly string[];
+  /** What becomes public besides the fee. */
+  readonly shown: string;
+  /** Called after the user agreed, and before anything is sent. */
+  readonly confirmed?: () => void;
+}
+
+interface Sending extends OperationPlan {
+  readonly sequencer: SequencerClient;
+  readonly waiting: Waiting;
+  readonly fee: bigint;
+}
+
+/** 0.01 PYR. With `--yes`, nobody looks at the fee that a sequencer names. */
+const quotedFeeMax = 10n ** 16n;
+
+/** Does not answer, except with what is known when it throws `NOT_FINAL`. */
+export async function sendOperation(context: Context, plan: OperationPlan): Promise<Sent> {
+  const { person } = plan;
+  const { rollup, key, keys } = person;
+  refuseTxOptions(context);
+  rollup.assertOpen();
+  const [waiting, sequencer] = [new Waiting(context), new SequencerClient(context)];
+  const status = await sequencer.status();
+  const fee = feeOf(context, { person, status });
+  const sending = { ...plan, sequencer, waiting, fee };
+  await assertCovered(sending);
+  const account = withQueue(rollup.view.tree, rollup.view.queue).find(key.address);
+  const registration =
+    account?.keyHash === keys.keyHash
+      ? undefined
+      : await draftDeposit(context, { person, amount: 0n });
+  const preview = [
+    ...(registration?.preview ?? []),
+    ...previewOf(context, sending),
+    ...(status.problem === "" ? [] : [`warning: ${status.problem}`]),
+  ];
+  if (!(await agree(context, preview))) return { status: "dry-run", hash: "", fee };
+  plan.confirmed?.();
+  if (registration !== undefined) await register(context, { ...sending, registration });
+  return submit(context, sending);
+}
+
+function refuseTxOptions({ options: { memo = "", gas = "auto" } }: Context): void {
+  if (memo !== "") throw usage("a rollup operation has no memo; leave out --memo");
+  if (gas !== "auto") throw usage("a rollup operation uses no gas; leave out --gas");
+}
+
+function feeOf(
+  { options }: Context,
+  { person, status }: { readonly person: RollupPerson; readonly status: SequencerStatus },
+): bigint {
+  const { chain, rollup } = person;
+  if (status.rollupId !== rollup.id) {
+    const message = `the sequencer serves rollup ${status.rollupId}, not ${rollup.id}`;
+    throw new CommandError({ code: "NO_SEQUENCER", message });
+  }
+  const fees = options.operationFee ?? options.fees;
+  const quoted = status.operationFee;
+  if (fees === undefined && quoted >= 0n && quoted <= quotedFeeMax) return quoted;
+  const given = fees === undefined ? undefined : amountIn(fees, chain);
+  if (given !== undefined && given >= feeEnd) throw usage("--fees must be below 2^64 base units");
+  if (given !== undefined && given >= quoted) return given;
+  throw usage(`the sequencer asks a fee of ${textOf(quoted, chain)}; agree to it with --fees`);
+}
+
+/** A signed overdraft would stay valid, and could be executed once the account has the coins. */
+async function assertCovered({ person, operation, sequencer, fee }: Sending): Promise<void> {
+  const { key, chain } = person;
+  const needed = fee + ("amount" in operation ? operation.amount : 0n);
+  const { balance: held } = await sequencer.account(key.address);
+  if (held >= needed) return;
+  throw new CommandError({
+    code: "FUNDS_INSUFFICIENT",
+    message:
+      `${key.name} has ${textOf(held, chain)} in the rollup, pending operations counted, and ` +
+      `needs ${textOf(needed, chain)} with the fee; add coins with \`pyralog rollup deposit\``,
+    facts: { held, needed },
+  });
+}
+
+function previewOf(context: Context, sending: Sending): readonly string[] {
+  const { chain, key, rollup } = sending.person;
+  return [
+    `In rollup ${rollup.id} of ${chain.chainId}${chain.dev ? " (a development chain)" : ""}:`,
+    `  ${partyText(context, { party: key, prefix: chain.prefix })}`,
+    ...sending.doing.map((line) => `  ${line}`),
+    `Fee: ${textOf(sending.fee, chain)}, to the sequencer at ${sending.sequencer.url}.`,
+    `Public for ever: ${sending.shown} and the fee.`,
+  ];
+}
+
+/** The operation can follow as soon as the sequencer has seen the registration in the queue. */
+async function register(
+  context: Context,
+  { registration, person, sequencer, waiting }: Sending & { readonly registration: DraftedMessage },
+): Promise<void> {
+  const { height } = await (await sendMessage(context, registration)).included();
+  context.output.say(`The signing key is queued at height ${height}.`);
+  const isSeen = await waiting.until(async () => {
+    const { keyHash } = await sequencer.account(person.key.address);
+    return keyHash === person.keys.keyHash ? true : undefined;
+  });
+  if (isSeen === true) return;
+  const message = "the sequencer has not seen the signing key, so nothing else was sent; try again";
+  throw new CommandError({ code: "NO_SEQUENCER", message });
+}
+
+async function submit(context: Context, sending: Sending): Promise<Sent> {
+  const { person, sequencer, waiting, fee } = sending;
+  const lock = { directory: context.cacheDirectory, owner: person.key.address };
+  const { signed, answer } = await withNonceLock(lock, async () => {
+    const next = await signNext(sending);
+    return { signed: next, answer: await unlessMissing(sequencer.submit(next)) };
+  });
+  const hash = operationHashOf(signed, person.rollup.domain);
+  const sent: Sent = { status: "accepted", hash, fee };
+  if (answer instanceof CommandError) {
+    const advice = `the sequencer did not answer; check with \`pyralog rollup status ${hash}\``;
+    if (!waiting.isWanted) throw notFinal(context, { ...sent, status: "unknown", advice });
+    return awaitOperation(context, { ...sending, signed, sent: { ...sent, status: "unknown" } });
+  }
+  if (answer.kind === "refused") throw refusedBySequencer({ hash, reason: answer.error });
+  return waiting.isWanted ? awaitOperation(context, { ...sending, signed, sent }) : sent;
+}
+
+async function signNext({ person, operation, sequencer, fee }: Sending): Promise<SignedIntent> {
+  const { key, keys, rollup } = person;
+  const pending = (await sequencer.account(key.address)).nonce;
+  const final = rollup.view.tree.find(key.address)?.nonce ?? 0n;
+  const intent = {
+    ...operation,
+    owner: key.address,
+    fee,
+    nonce: pending > final ? pending : final,
+  };
+  return signIntent(intent, { keys, domain: rollup.domain });
+}

@@ -1,0 +1,53 @@
+/** How far a deposit or a signed operation has come, and the command's answer about it. */
+import type { JsonValue } from "#render";
+import { CommandError } from "../command-error.ts";
+import type { Context } from "../context.ts";
+
+export interface Sent {
+  /** `final` is known from chain data. `accepted` and `proved` may be a sequencer's word. */
+  readonly status: "dry-run" | "unknown" | "accepted" | "proved" | "final";
+  /** A deposit's transaction, or a signed operation. Empty after a dry run. */
+  readonly hash: string;
+  /** The queue's or the sequencer's fee. */
+  readonly fee: bigint;
+  /** Of a deposit's transaction. */
+  readonly gasUsed?: bigint | undefined;
+  /** Once it is final. */
+  readonly batch?: bigint;
+  readonly height?: bigint;
+}
+
+/** The JSON has the fields of a transaction's answer, and more. */
+export function answerOperation(
+  { output }: Context,
+  sent: Sent & { readonly more?: Readonly<Record<string, JsonValue>> },
+): void {
+  const { status, hash, fee, batch, height, gasUsed } = sent;
+  const json = {
+    hash: hash === "" ? null : hash,
+    height: numberOrNull(height),
+    code: 0,
+    codespace: "",
+    gasUsed: numberOrNull(gasUsed),
+    log: "",
+    status,
+    batch: numberOrNull(batch),
+    operationFee: String(fee),
+    ...(status === "dry-run" && { dryRun: true }),
+    ...sent.more,
+  };
+  const final = `${hash}  final in batch ${batch}, height ${height}`;
+  const text = status === "final" ? final : `${hash}  ${status}, not final`;
+  output.answer({ json, text: status === "dry-run" ? "Nothing was signed or sent." : text });
+}
+
+/** Answers with what is known, and returns the error to throw. */
+export function notFinal(context: Context, sent: Sent & { readonly advice: string }): CommandError {
+  answerOperation(context, sent);
+  const message = `${sent.hash} is not final yet, and may still become so; ${sent.advice}`;
+  return new CommandError({ code: "NOT_FINAL", message, facts: { hash: sent.hash } });
+}
+
+function numberOrNull(value: bigint | undefined): number | null {
+  return value === undefined ? null : Number(value);
+}

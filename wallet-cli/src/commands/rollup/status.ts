@@ -1,0 +1,152 @@
+/** `pyralog rollup status [HASH]`: the rollup and its sequencer, or one operation. */
+import { hexFromBytes } from "@pyralog/chain/base";
+import { domainOf } from "@pyralog/circuits/accounts";
+import { operationHashOf, type FinalBatch } from "@pyralog/circuits/rollup-reader";
+import type { Rollup } from "@pyralog/circuits/rollup-wires";
+import type { Chain } from "#client";
+import type { Result } from "#render";
+import { CommandError } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { hashFromText } from "../tx/hash-from-text.ts";
+import { textOf } from "./coins.ts";
+import { FollowedRollup } from "./followed-rollup.ts";
+import { SequencerClient, unlessMissing, type Claim } from "./sequencer-client.ts";
+import { holdingsOf } from "./show.ts";
+import { progressOf } from "./waiting.ts";
+
+export type OperationStatus =
+  Claim | { readonly status: "final"; readonly batch: number; readonly height: number };
+
+export interface SequencerReport {
+  readonly url: string;
+  /** `unavailable`, or what the sequencer says it does. */
+  readonly activity: string;
+  readonly problem: string;
+  readonly operationFee: bigint;
+  readonly poolSize: number;
+  readonly progress: string;
+}
+
+export async function showRollupStatus(context: Context, hash?: string): Promise<void> {
+  if (hash !== undefined) return showOperation(context, hashFromText(hash));
+  const [chain, rollup] = [await context.chain(), await FollowedRollup.open(context)];
+  const { progress, operationFee, ...sequencer } = await sequencerStatus(context);
+  const ofRollup = describeRollup(rollup.view.rollup, chain);
+  const ofAccount = await describeAccount(context, rollup);
+  const serving = `${sequencer.poolSize} operations pending, fee ${textOf(operationFee, chain)}`;
+  const isAvailable = sequencer.activity !== "unavailable";
+  context.output.answer({
+    json: {
+      ...ofRollup.json,
+      sequencer: { ...sequencer, operationFee: String(operationFee) },
+      account: ofAccount?.json ?? null,
+    },
+    text: [
+      ofRollup.text,
+      `sequencer  ${isAvailable ? `${sequencer.url}: ${serving}` : sequencer.problem}`,
+      ...(progress === "" ? [] : [`           ${progress}`]),
+      ...(ofAccount === undefined ? [] : [ofAccount.text]),
+    ].join("\n"),
+  });
+}
+
+export async function sequencerStatus(context: Context): Promise<SequencerReport> {
+  const sequencer = new SequencerClient(context);
+  const { url } = sequencer;
+  const status = await unlessMissing(sequencer.status());
+  if (status instanceof CommandError) {
+    const nothing = { operationFee: 0n, poolSize: 0, progress: "" };
+    return { url, activity: "unavailable", problem: status.message, ...nothing };
+  }
+  const { activity, problem, operationFee, poolSize } = status;
+  return { url, activity, problem, operationFee, poolSize, progress: progressOf(status) };
+}
+
+/** Searches the whole history, since batch data has no index by hash. */
+export async function operationStatus(context: Context, hash: string): Promise<OperationStatus> {
+  // The sequencer is asked first: what becomes final in between is then found on the chain.
+  const claim = await unlessMissing(new SequencerClient(context).operation(hash));
+  const { id } = await FollowedRollup.open(context);
+  const domain = domainOf({ chainId: (await context.chain()).chainId, rollupId: id });
+  let final: OperationStatus | undefined;
+  const seen = ({ number, height, intents }: FinalBatch): void => {
+    if (!intents.some((intent) => operationHashOf(intent, domain) === hash)) return;
+    final = { status: "final", batch: Number(number), height: Number(height) };
+  };
+  await FollowedRollup.open(context, { id, isFromStart: true, seen });
+  if (final !== undefined) return final;
+  if (!(claim instanceof CommandError)) return claim;
+  context.output.say(`warning: ${claim.message}`);
+  return { status: "unknown" };
+}
+
+async function showOperation(context: Context, hash: string): Promise<void> {
+  const found = await operationStatus(context, hash);
+  const text = (): string => {
+    if (found.status === "final") return `final in batch ${found.batch}, height ${found.height}`;
+    if (found.status === "dropped") return `dropped by the sequencer: ${found.reason}`;
+    if (found.status !== "unknown") return `${found.status} by the sequencer, not final`;
+    return "unknown: no batch holds this operation (for a deposit, use `pyralog tx show`)";
+  };
+  context.output.answer({ json: { hash, ...found }, text: `${hash}  ${text()}` });
+}
+
+function describeRollup(rollup: Rollup, chain: Chain): Result {
+  const { id, frozen, overdue, batchSize, accounts, batches, secondsLeft, balances } = rollup;
+  const queue = Number(rollup.queueTail - rollup.queueHead);
+  const root = hexFromBytes(rollup.root).toUpperCase();
+  const left = overdue ? "overdue: anybody can freeze the rollup" : `deadline in ${secondsLeft} s`;
+  return {
+    json: {
+      rollup: Number(id),
+      frozen,
+      overdue,
+      root,
+      batches: Number(batches),
+      batchSize,
+      accounts,
+      totalBalance: balances,
+      queue,
+      secondsLeft: Number(secondsLeft),
+    },
+    text: [
+      `rollup     ${id}, ${frozen ? "frozen: only exits are possible" : "open"}`,
+      `batches    ${batches}, of up to ${batchSize} operations`,
+      `root       ${root}`,
+      `accounts   ${accounts}, holding ${textOf(BigInt(balances), chain)}`,
+      `queue      ${queue} entries${queue === 0 || frozen ? "" : `, ${left}`}`,
+    ].join("\n"),
+  };
+}
+
+/** Of the key that `--from` or the settings name. */
+async function describeAccount(
+  context: Context,
+  rollup: FollowedRollup,
+): Promise<Result | undefined> {
+  const who = context.options.from ?? context.settings.from;
+  if (who === undefined) return undefined;
+  const chain = await context.chain();
+  const { address } = context.party(who, chain.prefix);
+  const { balance, queued, isExitQueued } = await holdingsOf(rollup, address);
+  const sequencer = new SequencerClient(context);
+  const claim = rollup.view.rollup.frozen
+    ? undefined
+    : await unlessMissing(sequencer.account(address));
+  const pending = claim instanceof CommandError ? undefined : claim?.balance;
+  const isChanging = pending !== undefined && pending !== balance;
+  return {
+    json: {
+      balance: String(balance),
+      queued: String(queued),
+      exitQueued: isExitQueued,
+      pendingBalance: pending === undefined ? null : String(pending),
+    },
+    text: [
+      `final      ${textOf(balance, chain)}`,
+      ...(queued > 0n ? [`queued     ${textOf(queued, chain)} of deposits`] : []),
+      ...(isExitQueued ? ["queued     a forced exit"] : []),
+      ...(isChanging ? [`pending    ${textOf(pending, chain)}, by the sequencer's word`] : []),
+    ].join("\n"),
+  };
+}

@@ -1,0 +1,72 @@
+/** Polls until something is final, and tells the user about each change on the way. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { ClientError } from "#client";
+import { CommandError, usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { unlessMissing, type SequencerClient, type SequencerStatus } from "./sequencer-client.ts";
+
+const timeoutDefault = "1800";
+const [pauseMsMin, pauseMsMax] = [20, 500];
+/** A node that restarts is back sooner. */
+const silenceMsMax = 120_000;
+
+export class Waiting {
+  /** False with `--wait none` or `--wait pool`. */
+  readonly isWanted: boolean;
+  readonly #context: Context;
+  readonly #timeoutMs: number;
+  readonly #said = new Map<string, string>();
+
+  /** @throws CommandError `USAGE`, so create it before anything is sent */
+  constructor(context: Context) {
+    const { timeout = timeoutDefault, wait = "block" } = context.options;
+    if (!/^[1-9]\d{0,8}$/.test(timeout)) {
+      throw usage(`--timeout ${timeout} is not a number of seconds, such as 600`);
+    }
+    this.isWanted = wait === "block";
+    this.#context = context;
+    this.#timeoutMs = Number(timeout) * 1000;
+  }
+
+  /** Returns the first value that `look` finds, or undefined when the time is over. */
+  async until<Value>(look: () => Promise<Value | undefined>): Promise<Value | undefined> {
+    const endMs = performance.now() + this.#timeoutMs;
+    let answeredMs = performance.now();
+    for (let pauseMs = pauseMsMin; ; pauseMs = Math.min(2 * pauseMs, pauseMsMax)) {
+      try {
+        const found = await look();
+        if (found !== undefined) return found;
+        answeredMs = performance.now();
+      } catch (error) {
+        if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
+        this.say("node", `${this.#context.rpc.url} does not answer; trying again …`);
+      }
+      if (performance.now() > Math.min(endMs, answeredMs + silenceMsMax)) return undefined;
+      await sleep(pauseMs);
+    }
+  }
+
+  /** Says the line unless it is the last one said on this topic. */
+  say(topic: string, line: string): void {
+    if (this.#said.get(topic) !== line && line !== "") this.#context.output.say(line);
+    this.#said.set(topic, line);
+  }
+
+  /** Returns whether the sequencer is at work. */
+  async sayProgress(sequencer: SequencerClient): Promise<boolean> {
+    const status = await unlessMissing(sequencer.status());
+    const line = status instanceof CommandError ? `warning: ${status.message}` : progressOf(status);
+    this.say("sequencer", line);
+    return !(status instanceof CommandError) && status.problem === "";
+  }
+}
+
+/** Empty while there is nothing to tell. */
+export function progressOf({ activity, stage, percent, problem }: SequencerStatus): string {
+  if (problem !== "") return `warning: ${problem}`;
+  const tenths = Math.floor(percent / 10);
+  const detail = stage === "" ? "" : `: ${stage}${tenths === 0 ? "" : `, ${tenths * 10} %`}`;
+  if (activity === "proving") return `The sequencer is proving a batch${detail} …`;
+  if (activity !== "preparing") return "";
+  return `The sequencer is preparing its proving key (minutes, at first use)${detail} …`;
+}

@@ -1,0 +1,73 @@
+/** The rollup's types of `pyralog-network/client`. Amounts are in apyr. */
+
+export interface RollupOptions {
+  /** The sequencer's RPC URL. Defaults to the node's. */
+  readonly sequencer?: string;
+  /** The fee of each operation. Defaults to the sequencer's, if that is at most 0.01 PYR. */
+  readonly fee?: bigint;
+  /** How long a call waits until it is final. Defaults to 1,800. */
+  readonly timeoutSeconds?: number;
+  /** Keeps a copy of the account tree, which can be rebuilt. Defaults to `~/.cache/pyralog`. */
+  readonly cacheDirectory?: string;
+}
+
+export interface RollupWait {
+  /** With `false`, the call returns once its request is accepted, which is not final. */
+  readonly wait?: boolean;
+}
+
+/** The hash is of the transaction for a deposit, and of the signed operation otherwise. */
+export type RollupReceipt = { readonly hash: string; readonly fee: bigint } & (
+  | { readonly status: "accepted" }
+  | { readonly status: "final"; readonly batch: number; readonly height: number }
+);
+
+/** Only `final` comes from the chain. The others are the sequencer's word. */
+export type RollupOperation =
+  | { readonly status: "unknown" | "accepted" | "proved" }
+  | { readonly status: "dropped"; readonly reason: string }
+  | { readonly status: "final"; readonly batch: number; readonly height: number };
+
+export interface RollupStatus {
+  readonly id: number;
+  readonly frozen: boolean;
+  /** The queue has missed its deadline, so that anybody can freeze the rollup. */
+  readonly overdue: boolean;
+  readonly root: string;
+  readonly batches: number;
+  readonly accounts: number;
+  /** Deposits and forced exits that wait for a batch. */
+  readonly queue: number;
+  readonly sequencer: {
+    readonly url: string;
+    /** `unavailable`, `idle`, `preparing`, `proving` or `submitting`. */
+    readonly activity: string;
+    /** Empty unless it is unavailable or blocked. */
+    readonly problem: string;
+    readonly operationFee: bigint;
+    readonly poolSize: number;
+  };
+}
+
+/** After `NOT_FINAL` a payment may still be made: check `operation(error.facts.hash)` first. */
+export interface RollupAccount {
+  /** The final balance in the newest rollup, from chain data. */
+  balance(): Promise<bigint>;
+  deposit(amount: bigint, options?: RollupWait): Promise<RollupReceipt>;
+  /** Pays any address inside the rollup; it needs no rollup account yet. */
+  pay(
+    payment: { readonly to: string; readonly amount: bigint },
+    options?: RollupWait,
+  ): Promise<RollupReceipt>;
+  /** Pays this account's public address. */
+  withdraw(amount: bigint, options?: RollupWait): Promise<RollupReceipt>;
+  /** What became of a payment or withdrawal. */
+  operation(hash: string): Promise<RollupOperation>;
+  status(): Promise<RollupStatus>;
+  /** Takes everything out of all rollups, without a sequencer. After `waiting`, call it again. */
+  exit(
+    options?: RollupWait,
+  ): Promise<{ readonly status: "final" | "waiting"; readonly paid: bigint }>;
+  /** Restores the account tree from chain data alone, and checks its root. */
+  rebuild(): Promise<RollupStatus>;
+}

@@ -1,0 +1,103 @@
+/** The rollup for programs, by the steps of `pyralog rollup`. */
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { ChainError, hexFromBytes } from "@pyralog/chain/base";
+import { keysFromSecret, type Action } from "@pyralog/circuits/accounts";
+import type { Rpc } from "#client";
+import { hashFromText, refuseLostRecipient, refuseSecrets, type Context } from "#commands";
+import * as steps from "#commands/rollup";
+import { Account } from "./account.ts";
+import { assertAmount, pyr } from "./amounts.ts";
+import { contextOf, partyOf } from "./context.ts";
+import type { RollupAccount, RollupOptions, RollupReceipt, RollupStatus } from "./rollup-types.ts";
+import { publicKeyOf } from "./transact.ts";
+
+export async function openRollup(
+  account: Account,
+  options: RollupOptions & { readonly rpc: Rpc },
+): Promise<RollupAccount> {
+  const contextFor = (wait = true): Context => rollupContext(options, wait);
+  const { address, secretKey } = Account.keyOf(account);
+  const chain = await contextFor().chain();
+  const owner = { chain, key: publicKeyOf(account), secretKey, keys: keysFromSecret(secretKey) };
+  const personIn = async (context: Context): Promise<steps.RollupPerson> => {
+    return { ...owner, rollup: await steps.FollowedRollup.open(context) };
+  };
+  const send = async (context: Context, operation: Action): Promise<RollupReceipt> => {
+    const plan = { person: await personIn(context), operation, doing: [], shown: "" };
+    return receiptOf(await steps.sendOperation(context, plan));
+  };
+  return {
+    async balance() {
+      const rollup = await steps.FollowedRollup.open(contextFor());
+      return (await steps.holdingsOf(rollup, address)).balance;
+    },
+    async deposit(amount, { wait } = {}) {
+      assertPositive(amount);
+      const context = contextFor(wait);
+      return receiptOf(await steps.deposit(context, { person: await personIn(context), amount }));
+    },
+    async pay({ to, amount }, { wait } = {}) {
+      assertPositive(amount);
+      const context = contextFor(wait);
+      const party = await partyOf(context, { address: to, prefix: chain.prefix });
+      await refuseLostRecipient(context, { to: party, chain });
+      return send(context, { kind: "transfer", recipient: party.address, amount });
+    },
+    async withdraw(amount, { wait } = {}) {
+      assertPositive(amount);
+      return send(contextFor(wait), { kind: "withdrawal", amount });
+    },
+    async operation(hash) {
+      await refuseSecrets(contextFor(), { texts: [hash], place: "hash" });
+      return steps.operationStatus(contextFor(), hashFromText(hash));
+    },
+    status: async () => statusOf(contextFor(), await steps.FollowedRollup.open(contextFor())),
+    rebuild: async () => statusOf(contextFor(), await steps.FollowedRollup.rebuild(contextFor())),
+    async exit({ wait } = {}) {
+      const context = contextFor(wait);
+      const { status, paid } = await steps.exitAll(context, await personIn(context));
+      return { status: status === "final" ? status : "waiting", paid };
+    },
+  };
+}
+
+function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boolean): Context {
+  const { rpc, sequencer, fee, timeoutSeconds } = options;
+  if (fee !== undefined) assertAmount(fee);
+  return contextOf(rpc, {
+    cacheDirectory: resolve(options.cacheDirectory ?? join(homedir(), ".cache", "pyralog")),
+    flags: {
+      wait: wait ? "block" : "pool",
+      ...(sequencer !== undefined && { sequencer }),
+      ...(fee !== undefined && { operationFee: `${fee}${pyr.base}` }),
+      ...(timeoutSeconds !== undefined && { timeout: String(timeoutSeconds) }),
+    },
+  });
+}
+
+async function statusOf(context: Context, { view }: steps.FollowedRollup): Promise<RollupStatus> {
+  const { id, frozen, overdue, root, batches, accounts } = view.rollup;
+  const { progress: _, ...sequencer } = await steps.sequencerStatus(context);
+  return {
+    id: Number(id),
+    frozen,
+    overdue,
+    root: hexFromBytes(root).toUpperCase(),
+    batches: Number(batches),
+    accounts,
+    queue: view.queue.length,
+    sequencer,
+  };
+}
+
+function receiptOf({ hash, status, fee, batch, height }: steps.Sent): RollupReceipt {
+  if (status !== "final") return { hash, fee, status: "accepted" };
+  return { hash, fee, status, batch: Number(batch), height: Number(height) };
+}
+
+function assertPositive(amount: bigint): void {
+  assertAmount(amount);
+  if (amount > 0n) return;
+  throw new ChainError({ code: "AMOUNT_INVALID", message: "the amount must be above zero" });
+}

@@ -1,0 +1,35 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, it } from "mocha";
+import { createClient } from "../../src/library/create-client.ts";
+import { accountFromPhrase, createPhrase } from "../../src/library/keys.ts";
+import { payer, RollupChain } from "../client/a-rollup.ts";
+
+describe("the rollup in pyralog-network/client", function () {
+  this.timeout(60_000);
+
+  it("deposits, pays, withdraws, rebuilds and exits", async () => {
+    const cacheDirectory = mkdtempSync(join(tmpdir(), "pyralog-cache-"));
+    const account = await accountFromPhrase(createPhrase());
+    const node = new RollupChain([account.address]);
+    await node.startSequencer();
+    try {
+      const rollup = await (await createClient(node)).rollup(account, { cacheDirectory, fee: 1n });
+      assert.equal((await rollup.deposit(100n)).status, "final");
+      const paid = await rollup.pay({ to: payer.address, amount: 30n }, { wait: false });
+      assert.deepEqual([paid.status, paid.fee], ["accepted", 1n]);
+      assert.equal((await rollup.withdraw(20n)).status, "final");
+      assert.equal((await rollup.operation(paid.hash)).status, "final");
+      assert.equal(await rollup.balance(), 48n);
+      await assert.rejects(rollup.withdraw(48n), { code: "FUNDS_INSUFFICIENT" });
+      await assert.rejects(rollup.deposit(0n), { code: "AMOUNT_INVALID" });
+      assert.deepEqual(await rollup.exit(), { status: "final", paid: 48n });
+      assert.equal((await rollup.rebuild()).root, (await rollup.status()).root);
+    } finally {
+      await node.stopSequencer();
+      rmSync(cacheDirectory, { recursive: true });
+    }
+  });
+});
