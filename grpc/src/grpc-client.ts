@@ -34,6 +34,8 @@ export interface GrpcMethod<Request, Response> {
   readonly response: Message<Response>;
   /** A larger answer is cancelled with `MESSAGE_TOO_LARGE`; 4 MiB unless given. */
   readonly answerBytesMax?: number;
+  /** How long each answer may take, if not as long as the client allows. */
+  readonly answerMsMax?: number;
 }
 
 const patienceMs = 15_000;
@@ -83,6 +85,11 @@ export class GrpcClient {
     return this.#connected;
   }
 
+  /** Whether the connection has ended, so that no call can be sent. */
+  get isClosed(): boolean {
+    return this.#session.destroyed || this.#session.closed;
+  }
+
   close(): void {
     clearTimeout(this.#giveUp);
     this.#session.destroy();
@@ -111,11 +118,12 @@ export class GrpcClient {
   ): AsyncGenerator<Response> {
     const frames = requests.map((request) => framed(method.request.encode(request)));
     const stream = this.#open(method.path);
+    const { answerMsMax = this.#answerMsMax } = method;
     const giveUp = (): void => {
       stream.close(constants.NGHTTP2_CANCEL);
-      stream.destroy(timeout(`no answer in ${this.#answerMsMax} ms`));
+      stream.destroy(timeout(`no answer in ${answerMsMax} ms`));
     };
-    void this.#connected.then(() => stream.setTimeout(this.#answerMsMax, giveUp));
+    void this.#connected.then(() => stream.setTimeout(answerMsMax, giveUp));
     for (const frame of frames.slice(0, -1)) stream.write(frame);
     stream.end(frames.at(-1));
     yield* this.#answers(stream, method);
@@ -136,7 +144,7 @@ export class GrpcClient {
   }
 
   #open(path: string): ClientHttp2Stream {
-    if (this.#session.destroyed || this.#session.closed) throw this.#stopped();
+    if (this.isClosed) throw this.#stopped();
     return this.#session.request({
       ":method": "POST",
       ":path": path,

@@ -1,9 +1,14 @@
-import { checkNode, ConfigError, settingsListed } from "#config";
+import { checkNode, ConfigError, hasChain, loadDataNode, settingsListed } from "#config";
 import { checkGenesis } from "#validator/app";
 
 /** One line when all is right. @throws ConfigError with every mistake otherwise. */
 export function validateConfig(home: string): string {
-  const { setup, mistakes } = checkNode({ home, environment: process.env, checkGenesis });
+  const sources = { home, environment: process.env };
+  if (!hasChain(sources)) {
+    const { mode } = loadDataNode(sources).config.general;
+    return `${home}: ${settingsListed().length} settings of the mode ${mode} and the node key are right`;
+  }
+  const { setup, mistakes } = checkNode({ ...sources, checkGenesis });
   const [first, ...rest] = mistakes;
   if (first !== undefined) throw new ConfigError([first, ...rest]);
   const settings = settingsListed().length;

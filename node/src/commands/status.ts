@@ -1,4 +1,4 @@
-import { CommandError, loadConfig, requireNodeHome, textFromTcpAddress } from "#config";
+import { CommandError, hasChain, loadConfig, requireNodeHome, textFromTcpAddress } from "#config";
 
 export interface StatusOptions {
   readonly home: string;
@@ -10,6 +10,11 @@ const timeoutMs = 5000;
 
 /** The running node's answer to `status`, as indented JSON. */
 export async function status(options: StatusOptions): Promise<string> {
+  const { home, node } = options;
+  if (node === undefined && !hasChain({ home, environment: process.env })) {
+    const { statusWithoutChain } = await import("./cluster/status-without-chain.ts");
+    return statusWithoutChain(home);
+  }
   const url = options.node ?? configuredUrl(options.home);
   let answer: unknown;
   try {

@@ -18,12 +18,33 @@ export function clusterListeners(
   ];
 }
 
-export function clusterConflicts({ paths, cluster }: Config): readonly Mistake[] {
-  const found = [...listenerConflicts(cluster), ...engineConflicts(cluster)];
+export function clusterConflicts(config: Config): readonly Mistake[] {
+  const { paths, cluster } = config;
+  const found = [
+    ...listenerConflicts(cluster),
+    ...engineConflicts(cluster),
+    ...modeConflicts(config),
+  ];
   return found.map((one) => ({ code: "VALUES_CONFLICT", file: paths.configToml, ...one }));
 }
 
 type Conflict = Omit<Mistake, "code" | "file">;
+
+function* modeConflicts({ general: { mode }, cluster, rollup }: Config): Generator<Conflict> {
+  if (mode === "network") return;
+  const named = { key: "mode", value: JSON.stringify(mode) };
+  if (cluster.engine !== "embedded" || cluster.listen === undefined) {
+    const remedy = 'write cluster.engine = "embedded", and an address as cluster.laddr';
+    yield { ...named, problem: "runs only a cluster, and this node has none", remedy };
+  }
+  if (rollup.isSequencer) {
+    yield {
+      ...named,
+      problem: "has no chain for a sequencer",
+      remedy: "write rollup.sequencer = false",
+    };
+  }
+}
 
 function* listenerConflicts(cluster: ClusterConfig): Generator<Conflict> {
   const { certFile, keyFile, clientCaFile } = cluster;

@@ -15,6 +15,16 @@ const place = { file: "config.toml", section: "cluster" } as const;
 const [dataPort, peerPort] = [2_379, 2_380];
 const gibibyte = 1024 ** 3;
 
+/** It lets a cluster join a chain one member at a time. */
+export const tokenWithoutChain = "standalone";
+
+const tokenSetting = text("token", {
+  initial: "",
+  about: "A name that all members of the cluster share; empty is the chain id.",
+  wanted: `write up to 50 letters, digits, dots and hyphens, such as "${tokenWithoutChain}"`,
+  parse: (written) => (/^[\w.-]{0,50}$/.test(written) ? ok(written) : refused("is not a name")),
+});
+
 export function cluster(read: ReadSetting): ClusterConfig {
   return {
     engine: read(
@@ -61,6 +71,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
         about: "Whether this node joins an existing cluster.",
       }),
     ),
+    token: read(place, tokenSetting),
     quotaBytes: read(
       place,
       count("quota_bytes", {

@@ -4,6 +4,7 @@
  */
 import type { GasPrices } from "@pyralog/chain/execution";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
+import type { FederationConfig, Mode } from "./federation-settings.ts";
 import type { HomePaths } from "./home.ts";
 import type { SnapshotsConfig, StateSyncConfig } from "./state-sync-settings.ts";
 import type { RollupConfig } from "./rollup-settings.ts";
@@ -17,6 +18,7 @@ export interface Config {
   readonly mempool: MempoolConfig;
   readonly consensus: ConsensusConfig;
   readonly cluster: ClusterConfig;
+  readonly federation: FederationConfig;
   readonly rollup: RollupConfig;
   readonly instrumentation: InstrumentationConfig;
   readonly app: AppConfig;
@@ -27,6 +29,7 @@ export interface Config {
 
 export interface GeneralConfig {
   readonly moniker: string;
+  readonly mode: Mode;
   /** `info`, or levels per module: `consensus:debug,*:info`. */
   readonly logLevels: string;
   /** `auto`: plain text on a terminal, JSON elsewhere. */
@@ -66,6 +69,8 @@ export interface P2pConfig {
   readonly persistentPeers: readonly PeerAddress[];
   readonly inboundPeersMax: number;
   readonly outboundPeersMax: number;
+  /** Whether the node is advertised as a peer, and dials those that discovery finds. */
+  readonly pex: boolean;
 }
 
 export interface MempoolConfig {
@@ -98,6 +103,8 @@ export interface ClusterConfig {
   /** None where the node is alone. */
   readonly members: readonly PeerAddress[];
   readonly joins: boolean;
+  /** Members connect only if theirs are equal; empty stands for the chain id. */
+  readonly token: string;
   readonly quotaBytes: number;
   /** The address of its operator; empty where the registry on the chain says it well enough. */
   readonly operator: string;

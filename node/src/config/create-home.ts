@@ -17,7 +17,8 @@ export interface NewHome {
   readonly validatorKey: ValidatorKey;
   /** Of the cluster that it belongs to; a new one unless given. */
   readonly agentKey?: AgentKey | undefined;
-  readonly genesis: string;
+  /** Undefined for a node without a chain. */
+  readonly genesis: string | undefined;
   /** What the chain's operators agreed on, where it came with genesis. */
   readonly upgrades?: string | undefined;
   /** By key, as `{"p2p.laddr": "tcp://…"}`. */
@@ -31,7 +32,7 @@ export async function createHome(options: NewHome): Promise<void> {
   const files: readonly (readonly [path: string, text: string, mode: number])[] = [
     [paths.configToml, tomlFromSettings("config.toml", options.settings), 0o644],
     [paths.appToml, tomlFromSettings("app.toml", options.settings), 0o644],
-    [paths.genesis, options.genesis, 0o644],
+    ...(options.genesis === undefined ? [] : [[paths.genesis, options.genesis, 0o644] as const]),
     ...(options.upgrades === undefined ? [] : [[paths.upgrades, options.upgrades, 0o644] as const]),
     [paths.nodeKey, jsonFromNodeKey(options.nodeKey), 0o600],
     [paths.validatorKey, jsonFromValidatorKey(options.validatorKey), 0o600],

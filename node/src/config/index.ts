@@ -98,3 +98,7 @@ export {
 } from "./values.ts";
 export { CommandError } from "./command-error.ts";
 export { programVersion } from "./program-version.ts";
+export { tokenWithoutChain } from "./cluster-settings.ts";
+export { federationPortDefault, modes, type Mode } from "./federation-settings.ts";
+export { hasChain, loadDataNode, type DataSetup } from "./load-node.ts";
+export { peerIdFromPublicKey } from "./peer-id.ts";

@@ -8,6 +8,7 @@ import type { Config } from "./config.ts";
 import { refuseMistakes, type Mistake } from "./config-error.ts";
 import { isEthereumUntouched } from "./ethereum-settings.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
+import { federationPortDefault } from "./federation-settings.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
 import {
   initialOf,
@@ -194,7 +195,7 @@ function letterPairs(text: string): readonly string[] {
 }
 
 function conflicts(config: Config): readonly Mistake[] {
-  const { rpc, ethereum, p2p, cluster, instrumentation, mempool } = config;
+  const { rpc, ethereum, p2p, cluster, federation, instrumentation, mempool } = config;
   const listeners: readonly (readonly [string, TcpAddress])[] = [
     ["rpc.laddr", rpc.listen],
     ["p2p.laddr", p2p.listen],
@@ -202,6 +203,9 @@ function conflicts(config: Config): readonly Mistake[] {
       ? [["instrumentation.prometheus_listen_addr", instrumentation.listen] as const]
       : []),
     ...clusterListeners(cluster),
+    ...(federation.listen === undefined || federation.listen.port === federationPortDefault
+      ? []
+      : [["federation.laddr", federation.listen] as const]),
     // Files of earlier versions do not name it, and may have given the port to another.
     ...(ethereum.listen === undefined || isEthereumUntouched(config)
       ? []

@@ -4,11 +4,11 @@ import { assert, ok, refused, type Result } from "@pyralog/chain/base";
 import { parseGenesis, type GenesisDocument, type TypesError } from "@pyralog/chain/types";
 import type { Upgrade } from "@pyralog/chain/execution";
 import type { Config } from "./config.ts";
-import { ConfigError, refuseMistakes, type Mistake } from "./config-error.ts";
+import { ConfigError, orThrow, refuseMistakes, type Mistake } from "./config-error.ts";
 import { loadEtcdAccess, type EtcdAccess } from "./etcd-access.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
 import { loadNodeKey, loadValidatorKey, type NodeKey, type ValidatorKey } from "./keys.ts";
-import { checkConfig, type ConfigSources } from "./load-config.ts";
+import { checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
 import { readText } from "./read-text.ts";
 import { loadUpgrades } from "./upgrades.ts";
 
@@ -24,6 +24,9 @@ export interface NodeSetup {
   /** Where an etcd elsewhere keeps the cluster's data; it holds a password. */
   readonly etcd: EtcdAccess | undefined;
 }
+
+/** All that a node without a chain needs. */
+export type DataSetup = Pick<NodeSetup, "config" | "etcd" | "nodeKey">;
 
 /** What the application finds wrong with a genesis document. */
 export interface GenesisProblem {
@@ -48,6 +51,18 @@ export function loadNode(sources: NodeSources): NodeSetup {
   throw new ConfigError([first, ...rest]);
 }
 
+/** False in the modes `single` and `federated`. */
+export function hasChain(sources: ConfigSources): boolean {
+  return checkConfig(sources).config.general.mode === "network";
+}
+
+/** @throws ConfigError when anything is wrong. Nothing was written. */
+export function loadDataNode(sources: ConfigSources): DataSetup {
+  requireNodeHome(sources.home);
+  const config = loadConfig(sources);
+  return { config, nodeKey: orThrow(loadNodeKey(config.paths.nodeKey)), etcd: undefined };
+}
+
 /** The setup if all is right, and every mistake otherwise. */
 export function checkNode(sources: NodeSources): {
   readonly setup: NodeSetup | undefined;
@@ -57,6 +72,13 @@ export function checkNode(sources: NodeSources): {
   if (noHome.length > 0) return { setup: undefined, mistakes: noHome };
   const paths = homePaths(sources.home);
   const { config, mistakes } = checkConfig(sources);
+  const { mode } = config.general;
+  if (mode !== "network") {
+    const problem = "has no chain, which this command needs";
+    const remedy = "add one with `pyralogd init --mode network` or `pyralogd join`";
+    const named = { file: paths.configToml, key: "mode", value: mode, problem, remedy };
+    return { setup: undefined, mistakes: [{ code: "VALUES_CONFLICT", ...named }] };
+  }
   const genesis = loadGenesis(paths.genesis, sources.checkGenesis);
   const upgrades = loadUpgrades(paths.upgrades);
   const nodeKey = loadNodeKey(paths.nodeKey);

@@ -3,6 +3,7 @@ import { ok, refused } from "@pyralog/chain/base";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { ethereum } from "./ethereum-settings.ts";
+import { federation, modeSetting } from "./federation-settings.ts";
 import { keyPasswordSetting } from "./key-encryption.ts";
 import { originSettings } from "./origin-settings.ts";
 import { rollup } from "./rollup-settings.ts";
@@ -42,6 +43,7 @@ export function readSettings(read: ReadSetting): Values {
     stateSync: stateSync(read),
     consensus: consensus(read),
     cluster: cluster(read),
+    federation: federation(read),
     rollup: rollup(read),
     instrumentation: instrumentation(read),
     app: app(read),
@@ -72,6 +74,7 @@ export const sectionAbout: Readonly<Record<string, string>> = {
   mempool: "Pending transactions. These limits apply to this node only.",
   consensus: "Consensus timeouts. All validators should use the same values.",
   cluster: "The cluster's key-value store and its etcd API.",
+  federation: "Discovery of other clusters, and replication between them.",
   rollup: "The rollup's sequencer.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",
   state: "Retention of historical state.",
@@ -92,6 +95,7 @@ function general(read: ReadSetting): Values["general"] {
           /^[\x20-\x7e]{1,70}$/.test(written) ? ok(written) : refused("is not a name"),
       }),
     ),
+    mode: read(place, modeSetting),
     logLevels: read(
       place,
       text("log_level", {
@@ -218,7 +222,14 @@ function p2p(read: ReadSetting): Values["p2p"] {
     ),
     outboundPeersMax: read(
       place,
-      count("max_num_outbound_peers", { initial: 10, about: "Maximum outbound peers." }),
+      count("max_num_outbound_peers", { initial: 10, about: "Maximum discovered peers to dial." }),
+    ),
+    pex: read(
+      place,
+      flag("pex", {
+        initial: true,
+        about: "Whether discovery advertises this node as a peer, and finds peers for it.",
+      }),
     ),
   };
 }

@@ -11,6 +11,7 @@ import {
   messageBytesMax,
   PortError,
   type Channel,
+  type Discovered,
   type Log,
   type ObservedWire,
   type PeerId,
@@ -18,6 +19,7 @@ import {
   type WirePeer,
 } from "#ports";
 import { Dialer } from "./dialer.ts";
+import { DiscoveredPeers } from "./federation/discovered-peers.ts";
 import { createEncrypter, createMuxer } from "./few-writes.ts";
 import { addressOf, Gatekeeper } from "./gatekeeper.ts";
 import { Introductions } from "./introductions.ts";
@@ -78,7 +80,8 @@ function createNode(parts: {
   readonly persistentCount: number;
 }): Promise<Libp2p> {
   const { options, limits } = parts;
-  const connectionsMax = limits.inboundMax + 2 * parts.persistentCount + limits.handshakesMax;
+  const connectionsMax =
+    limits.inboundMax + limits.outboundMax + 2 * parts.persistentCount + limits.handshakesMax;
   // libp2p would take `[::]` for IPv6 alone. It passes this on to Node, though its types omit it.
   const listenOpts = { keepAlive: true, ipv6Only: false };
   return createLibp2p({
@@ -117,6 +120,7 @@ class Libp2pWire implements ObservedWire, LinkEvents {
   readonly #libp2p: Libp2p;
   readonly #gatekeeper: Gatekeeper;
   readonly #dialer: Dialer;
+  readonly #discovered: DiscoveredPeers;
   readonly #introductions: Introductions;
   readonly #introduced = new WeakMap<Link, Uint8Array>();
   readonly #late = new WeakMap<Link, LateMessages>();
@@ -145,14 +149,25 @@ class Libp2pWire implements ObservedWire, LinkEvents {
       protocol: `/pyralog/${parts.options.chainId}/introduction/1`,
       waitMs: parts.limits.handshakeMs,
     });
+    const isBanned = (peer: PeerId): boolean =>
+      this.#gatekeeper.isBanned(peer) || this.#options.control?.isCut(peer) === true;
+    const persistent = new Set(parts.targets.map(({ peer }) => peer));
+    this.#discovered = new DiscoveredPeers({
+      ...parts,
+      log: parts.options.log,
+      outboundCount: () =>
+        [...this.#links.values()].filter(
+          ({ peer, connection }) => connection.direction === "outbound" && !persistent.has(peer),
+        ).length,
+      isWanted: (peer) => !this.#links.has(peer) && !persistent.has(peer) && !isBanned(peer),
+    });
     this.#dialer = new Dialer({
       libp2p: parts.libp2p,
       limits: parts.limits,
       log: parts.options.log,
       targets: parts.targets.filter(({ peer }) => peer !== this.self),
       isLinked: (peer) => this.#links.has(peer),
-      isBanned: (peer) =>
-        this.#gatekeeper.isBanned(peer) || this.#options.control?.isCut(peer) === true,
+      isBanned,
     });
     parts.options.control?.changed(({ cut }) => {
       for (const peer of cut) this.#links.get(peer)?.close("cut off");
@@ -213,6 +228,10 @@ class Libp2pWire implements ObservedWire, LinkEvents {
         introduction: this.#introduced.get(link),
         ...link.traffic,
       }));
+  }
+
+  suggest(discovered: Discovered): void {
+    this.#discovered.set(discovered);
   }
 
   ready(link: Link): void {
@@ -333,6 +352,7 @@ class Libp2pWire implements ObservedWire, LinkEvents {
     // After a pause of our own process, everyone seems silent: ask again before judging.
     const slept = nowMs - this.#tickedMs > 2 * this.#limits.heartbeatMs;
     this.#tickedMs = nowMs;
+    this.#discovered.tick();
     for (const link of this.#links.values()) {
       if (link.ready) this.#tickLink(link, { nowMs, slept });
       else if (nowMs - link.openedMs > this.#limits.handshakeMs) link.close("handshake timed out");

@@ -25,3 +25,6 @@ export {
 } from "./peer-address.ts";
 export { systemClock, systemEntropy, systemTimers } from "./system.ts";
 export { memberWireLimits, wireLimitsDefault, type WireLimits } from "./wire-limits.ts";
+export { dialScopeOf } from "./federation/dial-scope.ts";
+export { peerNetworkLimits } from "./federation/limits.ts";
+export { openPeerNetwork } from "./federation/open-peer-network.ts";

@@ -20,6 +20,8 @@ interface ReceiveLimits {
 export interface WireLimits {
   /** Peers that dialled us; persistent peers come on top. */
   readonly inboundMax: number;
+  /** Discovered peers that we dial; persistent peers come on top. */
+  readonly outboundMax: number;
   /** Connections from one address, handshakes included. */
   readonly inboundPerAddressMax: number;
   /** New connections from one address in a second. */
@@ -59,6 +61,7 @@ const mebibyte = 1024 * 1024;
 
 export const wireLimitsDefault: WireLimits = {
   inboundMax: 40,
+  outboundMax: 10,
   inboundPerAddressMax: 64,
   inboundPerSecondMax: 50,
   handshakesMax: 32,

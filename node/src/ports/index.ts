@@ -5,6 +5,7 @@
  * acknowledges.
  */
 import { ChainError } from "@pyralog/chain/base";
+import type { Discovered } from "./peer-network.ts";
 
 /**
  * - `DISK_FULL`: no space left.
@@ -182,6 +183,8 @@ export interface WirePeer {
 /** A wire that can be asked about its peers. */
 export interface ObservedWire extends Wire {
   peers(): readonly WirePeer[];
+  /** Peers to dial besides the persistent ones, while there is room. */
+  suggest?(discovered: Discovered): void;
 }
 
 export type LogLevel = "debug" | "info" | "warn" | "error";
@@ -210,3 +213,11 @@ export {
   type ClusterStream,
   type LinkErrorCode,
 } from "./cluster-network.ts";
+export type {
+  DialScope,
+  Discovered,
+  NodeAddress,
+  PeerNetwork,
+  PeerProtocol,
+  PeerStream,
+} from "./peer-network.ts";

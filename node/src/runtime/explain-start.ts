@@ -10,6 +10,7 @@ import {
   CommandError,
   textFromTcpAddress,
   type Config,
+  type DataSetup,
   type NodeSetup,
   type TcpAddress,
 } from "#config";
@@ -18,12 +19,12 @@ import { StorageError } from "#storage";
 import { missingUpgrades } from "#validator/app";
 
 /** The error to report; one that nothing more is known of stays as it is. */
-export function explainStart(error: unknown, setup: NodeSetup): unknown {
+export function explainStart(error: unknown, setup: DataSetup | NodeSetup): unknown {
   const { config } = setup;
   if (error instanceof ReplicaError && error.code === "BLOCK_CHAIN_ID") {
     return chainDiffers(error, config);
   }
-  if (error instanceof ReplicaError && error.code === "BLOCK_APP_HASH") {
+  if (error instanceof ReplicaError && error.code === "BLOCK_APP_HASH" && "genesis" in setup) {
     return stateDiffers(error, setup);
   }
   if (error instanceof PortError && error.code === "LOCKED") return homeInUse(error, config);
@@ -120,6 +121,9 @@ function addressTaken(error: unknown, config: Config): CommandError | undefined 
     ["rpc.laddr", config.rpc.listen],
     ["instrumentation.prometheus_listen_addr", config.instrumentation.listen],
     ...clusterListeners(config.cluster),
+    ...(config.federation.listen === undefined
+      ? []
+      : [["federation.laddr", config.federation.listen] as const]),
     ...(config.ethereum.listen === undefined
       ? []
       : [["ethereum.laddr", config.ethereum.listen] as const]),

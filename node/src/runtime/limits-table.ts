@@ -25,8 +25,9 @@ import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { ethereumLimits } from "#api/ethereum";
 import { externalEtcdLimits } from "#cluster/external-etcd";
+import { discoveryLimits } from "#federation/discovery";
 import { etcdLimits } from "#api/etcd";
-import { memberWireLimits, wireLimitsDefault, type WireLimits } from "#io";
+import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
 import { storageLimits } from "#storage";
@@ -61,6 +62,8 @@ const defaults = {
   "node/ports": { messageBytesMax },
   "node/io": wireLimitsDefault,
   "node/io, between members": memberWireLimits,
+  "node/io, between clusters": peerNetworkLimits,
+  "node/federation/discovery": discoveryLimits,
   "node/validator/drivers": driverLimits,
   "node/storage": storageLimits,
   "node/api/http": rpcLimits,

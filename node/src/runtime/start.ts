@@ -3,13 +3,13 @@
  * cleanly when asked. Whatever ends a node for good ends the process, with one line that says why.
  */
 import { availableParallelism } from "node:os";
-import type { Application } from "@pyralog/chain/abci";
 import type { Crypto } from "@pyralog/chain/crypto";
 import { executionLimits } from "@pyralog/chain/execution";
 import { timeToRfc3339 } from "@pyralog/chain/types";
 import { checkGenesis, createApplication } from "#validator/app";
 import {
-  isClusterUntouched,
+  hasChain,
+  loadDataNode,
   loadNode,
   textFromPeerAddress,
   textFromTcpAddress,
@@ -20,7 +20,6 @@ import {
   loadState,
   openNode,
   SnapshotServer,
-  type Node,
   type NodeOptions,
   type NodePorts,
 } from "#validator/drivers";
@@ -38,16 +37,16 @@ import {
   type LogOptions,
   type Logs,
 } from "#io";
-import { PortError, type Disk, type Log, type ObservedWire, type Table } from "#ports";
+import type { Disk, Log, ObservedWire, Table } from "#ports";
 import { createMetrics, type MetricsRegistry } from "./metrics/metrics.ts";
 import { createMetricsServer } from "./metrics/metrics-server.ts";
 import { createRpcServer, type NodeInfo } from "#api/comet";
 import { ClientMemory } from "#api/http";
 import { InDoubtCount } from "./metrics/in-doubt-count.ts";
-import { openChainGateway } from "./open-chain-gateway.ts";
 import { openEthereum } from "./open-ethereum.ts";
-import { startCluster } from "./cluster/start-cluster.ts";
-import { openFailover, type RunningFailover } from "./failover/failover.ts";
+import { openCluster } from "./cluster/open-cluster.ts";
+import { runWithoutChain } from "./run-without-chain.ts";
+import { openFailover } from "./failover/failover.ts";
 import { explainStart } from "./explain-start.ts";
 import { runSigning } from "./failover/run-signing.ts";
 import { assertLimits } from "./limit-relations.ts";
@@ -88,7 +87,9 @@ const stopMsMax = 2_000;
 /** Resolves when the node runs. @throws ConfigError before anything is written; CommandError */
 export async function start(options: StartOptions): Promise<void> {
   const { home, flags, world: outer = outerWorld } = options;
-  const setup = loadNode({ home, flags, environment: process.env, checkGenesis });
+  const sources = { home, flags, environment: process.env, checkGenesis };
+  const withChain = hasChain(sources) ? loadNode(sources) : undefined;
+  const setup = withChain ?? loadDataNode(sources);
   const { logLevels: levels, logFormat } = setup.config.general;
   const formatHere = process.stdout.isTTY ? "plain" : "json";
   const logOptions = { levels, format: logFormat === "auto" ? formatHere : logFormat };
@@ -98,14 +99,16 @@ export async function start(options: StartOptions): Promise<void> {
   const stop = stopper(closing, log);
   process.on("SIGTERM", () => void stop(0));
   process.on("SIGINT", () => void stop(0));
-  const { chainId } = setup.genesis;
+  const chainId = withChain?.genesis.chainId;
   log.write("info", "starting", { chainId, home: setup.config.paths.home, pid: process.pid });
   const failed = (error: unknown): void => {
     log.write("error", "the node cannot go on", { err: explainStart(error, setup) });
     void stop(1);
   };
   try {
-    await run({ setup, outer, logs, logOptions, links: new LinkControl(), closing, failed });
+    const parts = { outer, logs, logOptions, links: new LinkControl(), closing, failed };
+    if (withChain === undefined) await runWithoutChain({ ...parts, setup });
+    else await run({ ...parts, setup: withChain });
   } catch (error) {
     // A validator that nobody can reach or stop must not stay behind.
     await closeAll(closing, log);
@@ -187,7 +190,7 @@ async function run(parts: Run): Promise<void> {
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  await openCluster(parts, { failover, inDoubt, node, application, crypto });
+  await openCluster(parts, { failover, inDoubt, node, application, crypto, wire });
 }
 
 async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {
@@ -219,7 +222,7 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
       listen: textFromTcpAddress(config.p2p.listen),
       peers: config.p2p.persistentPeers.map(textFromPeerAddress),
       log: logs.module("p2p"),
-      limits: { inboundMax: config.p2p.inboundPeersMax },
+      limits: { inboundMax: config.p2p.inboundPeersMax, outboundMax: config.p2p.outboundPeersMax },
       introduction: encodeNodeInfo(told),
       ...(isDev ? { control: links } : {}),
     });
@@ -267,51 +270,6 @@ async function openRpc(
   });
   if (ethereum !== undefined) closing.unshift(() => ethereum.stop());
   return port;
-}
-
-async function openCluster(
-  { setup, outer, logs, logOptions, links, failed, closing }: Run,
-  {
-    failover,
-    inDoubt,
-    ...chainSide
-  }: {
-    readonly failover: RunningFailover | undefined;
-    readonly inDoubt: InDoubtCount;
-    readonly node: Node;
-    readonly application: Application;
-    readonly crypto: Crypto;
-  },
-): Promise<void> {
-  const isElsewhere = setup.etcd !== undefined;
-  if (setup.config.cluster.listen === undefined && !isElsewhere) return;
-  const { home } = setup.config.paths;
-  const { chainId } = setup.genesis;
-  const { operator } = setup.config.cluster;
-  const log = logs.module("cluster");
-  const { keyPasswordFile } = setup.config.general;
-  const desk = { ...world, ...chainSide, home, keyPasswordFile, chainId, operator, log };
-  const chain = isElsewhere ? undefined : openChainGateway(desk);
-  try {
-    const entry = outer.clusterEntry;
-    const cluster = await startCluster({
-      setup,
-      log: logOptions,
-      links,
-      chain,
-      inDoubt,
-      membersChanged: (view) => failover?.followCluster(view),
-      entry,
-      failed,
-    });
-    closing.unshift(() => cluster.stop());
-  } catch (error) {
-    const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";
-    if (!isTaken || !isClusterUntouched(setup.config)) throw error;
-    // Scripts of earlier versions start several nodes on one machine, and name no such port.
-    const facts = { ...error.facts, remedy: "write a free address as cluster.laddr" };
-    logs.module("cluster").write("warn", "no data is served here", facts);
-  }
 }
 
 type Closing = (() => Promise<void>)[];

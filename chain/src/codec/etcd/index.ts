@@ -7,6 +7,7 @@ export * from "./auth.ts";
 export * from "./bulk.ts";
 export * from "./packed-batch.ts";
 export * from "./cluster.ts";
+export * from "./discovery.ts";
 export * from "./ids.ts";
 export * from "./internal.ts";
 export * from "./kv.ts";

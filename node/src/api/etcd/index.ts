@@ -12,3 +12,4 @@ export { createIdServer } from "./id-server.ts";
 export { etcdLimits } from "./limits.ts";
 export { withMembers, type MemberClient } from "./member-client.ts";
 export { withPartitions, type PartitionClient } from "./partition-client.ts";
+export type { ClusterDirectory } from "./services/discovery.ts";

@@ -63,6 +63,10 @@ export class ChainGateway {
     return this.#keys.map(({ encryption }) => encryption.secretKey);
   }
 
+  get agentSecret(): Uint8Array {
+    return this.#parts.agentKey.account.secretKey;
+  }
+
   /** Returns the way to end it. */
   open(tell: (call: ChainCall) => void): () => void {
     let looked: bigint | undefined;

@@ -4,7 +4,7 @@ import { textFromTcpAddress, type ClusterConfig } from "#config";
 
 type Settings = Pick<ClusterConfig, "clientUrls" | "hostNames" | "certFile" | "members">;
 
-const wildcards: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
+export const wildcards: ReadonlySet<string> = new Set(["0.0.0.0", "::"]);
 
 /** `self` is this node's id. */
 export function clientUrlsOf(
@@ -25,7 +25,7 @@ export function hostNamesOf(config: Settings, self: string): readonly string[] {
   return [...config.hostNames, ...advertised, ...own, hostname()];
 }
 
-function machineAddress(): string {
+export function machineAddress(): string {
   const all = Object.values(networkInterfaces()).flatMap((addresses) => addresses ?? []);
   return all.find(({ family, internal }) => family === "IPv4" && !internal)?.address ?? "127.0.0.1";
 }

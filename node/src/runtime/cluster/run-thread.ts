@@ -24,6 +24,7 @@ import {
   systemTimers,
 } from "#io";
 import type { Disk, Table } from "#ports";
+import { startFederation } from "../federation/cluster-federation.ts";
 import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
 import { ThreadChain } from "./thread-chain.ts";
@@ -68,6 +69,16 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   watchMembers(member, (view) => tell({ kind: "members", view }));
   const { crypto } = await loadCrypto();
   const chain = new ThreadChain({ order, member, crypto, log, tell });
+  const federation = await startFederation({
+    member,
+    crypto,
+    links,
+    failed,
+    log,
+    order: order.federation,
+    secretKey: order.secretKey,
+    chainPeers: (discovered) => tell({ kind: "peers", discovered }),
+  });
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
   const self = await peerIdFromSecretKey(order.secretKey);
@@ -79,7 +90,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   tell({ kind: "open" });
 
   async function stop(): Promise<void> {
-    await server.close();
+    await Promise.all([server.close(), federation.stop()]);
     await member.stop();
     await table.close();
     // It ends this thread alone, at once. The port to the node would keep the thread for ever, and
@@ -101,7 +112,7 @@ async function createMember(
     config.members.some(({ peerId }) => peerId === peer);
   const wire = await createLibp2pWire({
     secretKey,
-    chainId: `${chainId}/cluster`,
+    chainId: `${config.token === "" ? chainId : config.token}/cluster`,
     listen: textFromTcpAddress(config.peerListen),
     peers: config.members.map(textFromPeerAddress),
     log,

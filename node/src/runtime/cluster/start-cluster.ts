@@ -1,10 +1,12 @@
 /** Runs the cluster's data, or the way to it, in a thread of its own, and tells how that goes. */
 import { Worker } from "node:worker_threads";
-import { textFromTcpAddress, type NodeSetup } from "#config";
+import { textFromTcpAddress, type DataSetup, type NodeSetup } from "#config";
 import type { ChainGateway } from "#federation/cross-cluster";
 import type { ClusterView } from "#federation/sign-group";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { LinkControl, LogOptions } from "#io";
+import type { ObservedWire } from "#ports";
+import type { FederationOrder } from "../federation/federation-order.ts";
 import {
   errorFromPortable,
   type ClusterCall,
@@ -18,7 +20,10 @@ export interface RunningCluster {
 
 /** Resolves once clients can connect. @throws PortError, or what else kept the thread from it */
 export function startCluster(parts: {
-  readonly setup: NodeSetup;
+  readonly setup: DataSetup & Partial<Pick<NodeSetup, "genesis">>;
+  readonly federation: FederationOrder;
+  /** Gets the chain's peers that discovery finds. */
+  readonly wire?: Pick<ObservedWire, "suggest">;
   readonly log: LogOptions;
   readonly links: LinkControl;
   /** None where the cluster takes no part in transactions across clusters. */
@@ -34,8 +39,9 @@ export function startCluster(parts: {
   const order: ClusterOrder = {
     config: config.cluster,
     etcd,
-    chainId: genesis.chainId,
-    initialHeight: genesis.initialHeight,
+    federation: parts.federation,
+    chainId: genesis?.chainId ?? "",
+    initialHeight: genesis?.initialHeight ?? 1n,
     moniker: config.general.moniker,
     address: textFromTcpAddress(config.p2p.external ?? config.p2p.listen),
     directory: `${config.paths.data}/cluster`,
@@ -66,6 +72,7 @@ export function startCluster(parts: {
     thread.on("message", (news: ClusterEvent) => {
       if (news.kind === "failed") return fail(errorFromPortable(news.error));
       if (news.kind === "members") return parts.membersChanged?.(news.view);
+      if (news.kind === "peers") return parts.wire?.suggest?.(news.discovered);
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);

@@ -3,14 +3,17 @@ import { ChainError, type Facts } from "@pyralog/chain/base";
 import type { ClusterConfig, EtcdAccess } from "#config";
 import { EtcdError, type EtcdErrorCode } from "#cluster/external-etcd";
 import type { LinkConditions, LogOptions } from "#io";
-import { PortError, type PortErrorCode } from "#ports";
+import { PortError, type Discovered, type PortErrorCode } from "#ports";
 import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
 import type { ClusterView } from "#federation/sign-group";
+import type { FederationOrder } from "../federation/federation-order.ts";
 
 export interface ClusterOrder {
   readonly config: ClusterConfig;
   /** Of an etcd elsewhere, if one keeps the data. */
   readonly etcd: EtcdAccess | undefined;
+  readonly federation: FederationOrder;
+  /** Empty for a node without a chain. */
   readonly chainId: string;
   /** The height of the chain's first block. */
   readonly initialHeight: bigint;
@@ -35,6 +38,7 @@ export type ClusterCall =
 
 export type ClusterEvent =
   | { readonly kind: "open" }
+  | { readonly kind: "peers"; readonly discovered: Discovered }
   | { readonly kind: "members"; readonly view: ClusterView }
   | { readonly kind: "failed"; readonly error: PortableError }
   | ChainRequest;

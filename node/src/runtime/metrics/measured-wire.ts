@@ -26,6 +26,7 @@ export function measuredWire(wire: ObservedWire, metrics: Metrics): ObservedWire
     ban: (peer, reason) => wire.ban(peer, reason),
     stop: () => wire.stop(),
     peers: () => wire.peers(),
+    suggest: (discovered) => wire.suggest?.(discovered),
   };
 }
 

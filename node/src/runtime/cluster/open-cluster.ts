@@ -1,0 +1,105 @@
+/** What a chain node runs beside the chain: its cluster, and the discovery of other nodes. */
+import type { Application } from "@pyralog/chain/abci";
+import type { Crypto } from "@pyralog/chain/crypto";
+import { isClusterUntouched, textFromTcpAddress, type NodeSetup } from "#config";
+import { endorseNode } from "#federation/discovery";
+import { systemClock, systemTimers, type LinkControl, type LogOptions, type Logs } from "#io";
+import { PortError, type ObservedWire } from "#ports";
+import type { Node } from "#validator/drivers";
+import type { RunningFailover } from "../failover/failover.ts";
+import { federationOrderOf } from "../federation/federation-order.ts";
+import { startDiscovery } from "../federation/start-discovery.ts";
+import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
+import { openChainGateway } from "../open-chain-gateway.ts";
+import { startCluster } from "./start-cluster.ts";
+
+interface Run {
+  readonly setup: NodeSetup;
+  readonly outer: { readonly clusterEntry?: URL };
+  readonly logs: Logs;
+  readonly logOptions: LogOptions;
+  readonly links: LinkControl;
+  /** Closed from the front. */
+  readonly closing: (() => Promise<void>)[];
+  readonly failed: (error: unknown) => void;
+}
+
+interface ChainSide {
+  readonly failover: RunningFailover | undefined;
+  readonly inDoubt: InDoubtCount;
+  readonly node: Node;
+  readonly application: Application;
+  readonly crypto: Crypto;
+  readonly wire: ObservedWire;
+}
+
+export async function openCluster(run: Run, side: ChainSide): Promise<void> {
+  const { config, etcd } = run.setup;
+  const isEmbedded = etcd === undefined && config.cluster.listen !== undefined;
+  // An embedded cluster runs discovery in its own thread.
+  if (!isEmbedded) await discoverPeers(run, side);
+  if (!isEmbedded && etcd === undefined) return;
+  try {
+    await startThread(run, side);
+  } catch (error) {
+    const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";
+    if (!isTaken || !isClusterUntouched(config)) throw error;
+    const { listen } = config.federation;
+    if (listen !== undefined && error.facts["address"] === textFromTcpAddress(listen)) throw error;
+    // Scripts of earlier versions start several nodes on one machine, and name no such port.
+    const facts = { ...error.facts, remedy: "write a free address as cluster.laddr" };
+    run.logs.module("cluster").write("warn", "no data is served here", facts);
+  }
+}
+
+async function startThread(run: Run, side: ChainSide): Promise<void> {
+  const { setup, links, failed } = run;
+  const {
+    config,
+    nodeKey,
+    genesis: { chainId },
+  } = setup;
+  const { failover, inDoubt, wire, ...chainSide } = side;
+  const gateway = {
+    ...chainSide,
+    clock: systemClock,
+    timers: systemTimers,
+    home: config.paths.home,
+    keyPasswordFile: config.general.keyPasswordFile,
+    chainId,
+    operator: config.cluster.operator,
+    log: run.logs.module("cluster"),
+  };
+  const chain = setup.etcd === undefined ? openChainGateway(gateway) : undefined;
+  const endorsement =
+    chain === undefined
+      ? undefined
+      : endorseNode(side.crypto, { agentSecret: chain.agentSecret, chainId, node: nodeKey.peerId });
+  const cluster = await startCluster({
+    setup,
+    federation: federationOrderOf(config, { chainId, endorsement }),
+    wire,
+    log: run.logOptions,
+    links,
+    chain,
+    inDoubt,
+    membersChanged: (view) => failover?.followCluster(view),
+    entry: run.outer.clusterEntry,
+    failed,
+  });
+  run.closing.unshift(() => cluster.stop());
+}
+
+async function discoverPeers(run: Run, { crypto, wire }: ChainSide): Promise<void> {
+  const { config, genesis, nodeKey } = run.setup;
+  const running = await startDiscovery({
+    ...run,
+    order: federationOrderOf(config, { chainId: genesis.chainId, endorsement: undefined }),
+    secretKey: nodeKey.secretKey,
+    crypto,
+    log: run.logs.module("p2p"),
+    addedSeeds: () => [],
+    chainPeers: (discovered) => wire.suggest?.(discovered),
+  });
+  if (running !== undefined) run.closing.unshift(() => running.stop());
+}

@@ -1,0 +1,69 @@
+/** A cluster member's links to other clusters. They exist once the cluster has its identity key. */
+import type { ClusterDirectory } from "#api/etcd";
+import type { ClusterMember } from "#cluster/drivers";
+import { clusterIdFromKey, ClusterLinks, Directory, noClusterLinks } from "#federation/discovery";
+import { systemEntropy, systemTimers } from "#io";
+import { LinkError, type ClusterNetwork } from "#ports";
+import { startDiscovery, type DiscoveryOptions, type RunningDiscovery } from "./start-discovery.ts";
+
+export interface ClusterFederation {
+  readonly network: Promise<ClusterNetwork>;
+  readonly directory: Promise<ClusterDirectory>;
+  stop(): Promise<void>;
+}
+
+type Options = Omit<DiscoveryOptions, "addedSeeds"> & { readonly member: ClusterMember };
+
+const retryMs = 100;
+const off =
+  "this node is not federated: it needs a mode other than single, and a free federation.laddr";
+
+/** @throws PortError `LISTEN_FAILED` */
+export async function startFederation(options: Options): Promise<ClusterFederation> {
+  const { member } = options;
+  const addedSeeds = (): readonly string[] => member.machine.identity.seeds;
+  const running = await startDiscovery({ ...options, addedSeeds });
+  const joined = identityOf(member).then((secretKey) => join(secretKey, { ...options, running }));
+  joined.catch(options.failed);
+  return {
+    network: joined.then(({ network }) => network),
+    directory: joined.then(({ directory }) => directory),
+    stop: async () => running?.stop(),
+  };
+}
+
+function join(
+  secretKey: Uint8Array,
+  parts: Options & { readonly running: RunningDiscovery | undefined },
+): { readonly network: ClusterNetwork; readonly directory: ClusterDirectory } {
+  const { running, crypto, order, failed } = parts;
+  if (running === undefined) {
+    const id = clusterIdFromKey(crypto.ed25519PublicKey(secretKey));
+    const refuse = (): Promise<never> =>
+      Promise.reject(new LinkError({ code: "FEDERATION_OFF", message: off }));
+    const network = noClusterLinks({ id, name: order.profile.name }, off);
+    return { network, directory: { list: refuse, meet: refuse } };
+  }
+  running.discovery.joinCluster(secretKey);
+  const world = { ...running, crypto, timers: systemTimers, failed };
+  const directory = new Directory(world);
+  return {
+    network: new ClusterLinks(world),
+    directory: {
+      list: () => directory.list(),
+      meet: (seed) => running.trusting(seed, () => directory.meet(seed)),
+    },
+  };
+}
+
+/** The leader proposes a key until the log has one. */
+async function identityOf(member: ClusterMember): Promise<Uint8Array> {
+  for (;;) {
+    const { secretKey } = member.machine.identity;
+    if (secretKey !== undefined) return secretKey;
+    const isLeader = member.status().leader === member.header().memberId;
+    const setIdentity = { secretKey: systemEntropy.bytes(32), seed: "" };
+    if (isLeader && (await member.propose({ setIdentity })).kind === "ok") continue;
+    await new Promise<void>((resolve) => systemTimers.after(retryMs, resolve));
+  }
+}
