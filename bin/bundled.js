@@ -109,7 +109,7 @@ function canBundle() {
 function sourceHash() {
   const hash = createHash("sha256");
   const sources = workspaces.flatMap((name) => filesUnder(`${name}/src`));
-  for (const path of [...otherInputs, ...sources]) {
+  for (const path of [...otherInputs, ...sources, ...filesUnder("circuits/keys")]) {
     const bytes = readFileSync(root + path);
     hash.update(`${path} ${bytes.length}\n`).update(bytes);
   }

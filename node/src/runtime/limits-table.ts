@@ -23,6 +23,7 @@ import {
 } from "@pyralog/chain/types";
 import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
+import { sequencerLimits } from "#validator/sequencer";
 import { ethereumLimits } from "#api/ethereum";
 import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
@@ -65,6 +66,7 @@ const defaults = {
   "node/io, between clusters": peerNetworkLimits,
   "node/federation/discovery": discoveryLimits,
   "node/validator/drivers": driverLimits,
+  "node/validator/sequencer": sequencerLimits,
   "node/storage": storageLimits,
   "node/api/http": rpcLimits,
   "node/cluster/mvcc": requestLimits,
