@@ -13,7 +13,7 @@ const program = new Command("pyralogd")
   .version(verbs.programVersion(), "-V, --version")
   .configureHelp({ showGlobalOptions: true });
 
-const shell = { home, print };
+const shell = { home, print, atDataPort };
 
 const init = program
   .command("init [moniker]")
@@ -26,6 +26,8 @@ init.action(async (moniker: string | undefined, own: verbs.InitOptions) => {
   const settings = initSettings();
   print(await verbs.init({ ...own, home: home(), moniker: moniker ?? "node", settings }));
 });
+
+verbs.defineJoin(program, shell);
 
 const start = program.command("start").description("run the node until SIGTERM or Ctrl-C");
 const startSettings = verbs.settingFlags(start, { isListed: true });
@@ -86,6 +88,8 @@ genesis
     const named = file === undefined ? {} : { file };
     print(await verbs.validateGenesis({ home: home(), ...named }));
   });
+
+verbs.defineUpkeep(program, shell);
 
 program
   .command("export")

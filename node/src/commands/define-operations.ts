@@ -1,13 +1,19 @@
 /** The command lines of the operator's subcommands. Each implementation loads when it is called. */
 import { Option, type Command } from "commander";
 import { settingKey, settingsListed, type SettingTexts } from "#config";
+import type { BackupOptions } from "./backup/backup.ts";
+import type { RestoreHomeOptions } from "./backup/restore.ts";
+import type { DoctorOptions } from "./doctor/doctor.ts";
 import type { AccountOptions } from "./genesis/add-account.ts";
 import type { CollectOptions } from "./genesis/collect.ts";
 import type { GenTxOptions } from "./genesis/gentx.ts";
+import type { JoinOptions } from "./join/join.ts";
 
-export interface Shell {
+interface Shell {
   readonly home: () => string;
   readonly print: (text: string) => void;
+  /** Adds the flags of a command that talks to a data port. */
+  readonly atDataPort: (command: Command) => Command;
 }
 
 const jsonFlag = ["--json", "print one JSON object"] as const;
@@ -127,4 +133,54 @@ export function defineKeys(keys: Command, { home, print }: Shell): void {
         print(changeKeyEncryption({ ...own, home: home(), verb }));
       });
   }
+}
+
+export function defineJoin(program: Command, { home, print }: Shell): void {
+  const command = program
+    .command("join <rpc-url>")
+    .description("set up a home for a running chain, verified from one trusted block")
+    .requiredOption("--trust <height:hash>", "a recent block, from a source that you trust")
+    .option("--witness <urls>", "other nodes to cross-check with, separated by commas")
+    .option("--genesis-hash <sha256>", "the genesis hash that the chain has published")
+    .option("--no-state-sync", "replay every block instead of fetching the state")
+    .option("--stake <amount>", "the stake in the wallet command that is printed")
+    .option("--from <name>", "the operator's key in that command")
+    .option(...jsonFlag);
+  const settings = settingFlags(command);
+  command.action(async (url: string, own: JoinOptions) => {
+    const { join } = await import("./join/join.ts");
+    print(await join({ ...own, home: home(), url, settings: settings() }));
+  });
+}
+
+export function defineUpkeep(program: Command, { home, print, atDataPort }: Shell): void {
+  atDataPort(program.command("backup <file>"))
+    .description("save records, keys, configuration and chain of a running or stopped node")
+    .option("--no-chain", "leave out blocks and chain state, which peers can supply")
+    .option(...jsonFlag)
+    .action(async (file: string, own: BackupOptions) => {
+      const { backup } = await import("./backup/backup.ts");
+      print(await backup({ ...own, home: home(), file }));
+    });
+  program
+    .command("restore <file>")
+    .description("make a home from a file of `pyralogd backup`, with signing off")
+    .option("--replace", "replace the records and configuration of an existing home")
+    .option("--min-id-epoch <number>", "the lowest epoch for ids, as the last restore printed it")
+    .option(...jsonFlag)
+    .action(async (file: string, own: RestoreHomeOptions) => {
+      const { restore } = await import("./backup/restore.ts");
+      print(await restore({ ...own, home: home(), file }));
+    });
+  program
+    .command("doctor")
+    .description("check settings, clock, disk, ports, key permissions and the data port")
+    .option("--compare <rpc-url>", "compare clocks with this node; no other host is contacted")
+    .option(...jsonFlag)
+    .action(async (own: DoctorOptions) => {
+      const { doctor } = await import("./doctor/doctor.ts");
+      const { ok, text } = await doctor({ ...own, home: home() });
+      print(text);
+      if (!ok) process.exitCode = 1;
+    });
 }

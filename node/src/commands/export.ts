@@ -47,7 +47,8 @@ export async function exportState(options: ExportOptions): Promise<string> {
   const { chainId, initialHeight } = document;
   return [
     `${output}: ${chainId} as height ${initialHeight - 1n} left it`,
-    "Write another chain_id into it, or the old votes and transactions count in the new chain.",
+    "Write another chain_id into it, or the old votes and transactions count in the new chain:",
+    `  pyralogd genesis set chain_id=NEW_ID --genesis ${output}`,
     `Then begin with it: pyralogd init --genesis ${output}`,
   ].join("\n");
 }

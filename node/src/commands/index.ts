@@ -29,7 +29,9 @@ export { programVersion } from "#config";
 export {
   defineConfigChanges,
   defineGenesisChanges,
+  defineJoin,
   defineKeys,
+  defineUpkeep,
   settingFlags,
 } from "./define-operations.ts";
 

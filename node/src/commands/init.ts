@@ -70,7 +70,7 @@ export async function init(options: InitOptions): Promise<string> {
 }
 
 /** The addresses that the genesis validators gave in their gentxs. */
-export function genesisPeers(genesis: string): readonly string[] {
+function genesisPeers(genesis: string): readonly string[] {
   const genutil = GenesisNode.parse(genesis).at("app_state").at("genutil");
   return Array.from(genutil.at("gen_txs").items(), (genTx) => genTx.at("peer").text());
 }

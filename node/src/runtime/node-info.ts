@@ -13,6 +13,7 @@ export const snapshotChannel = 0x60;
 
 export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
   const { config, genesis, nodeKey, etcd } = setup;
+  const upgrades = setup.upgrades.map(({ name, height }) => `${name}:${height}`).join(",");
   return {
     protocol: { p2p: p2pProtocol, block: blockProtocol, app: genesis.consensusParams.version.app },
     id: hexFromBytes(ed25519Address(nodeKey.publicKey)),
@@ -27,6 +28,8 @@ export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
       dev: String(isDevChain(genesis.appState)),
       peer_id: nodeKey.peerId,
       crypto: cryptoName,
+      // The home's upgrades.json, for `pyralogd join`.
+      ...(upgrades === "" ? {} : { upgrades }),
       // Where an etcd elsewhere keeps the cluster's data.
       ...(etcd === undefined ? {} : { etcd: textFromEndpoints(etcd) }),
     },

@@ -26,10 +26,7 @@ describe("pyralogd upgrade plan", () => {
     paths = homePaths(home);
     await init({ home, moniker: "me" });
     const genesis = readFileSync(paths.genesis, "utf8");
-    writeFileSync(
-      paths.genesis,
-      genesis.replace(/,\s*"upgrade": \{\s*"modules": \{[^}]*\}\s*\}/, ""),
-    );
+    writeFileSync(paths.genesis, genesis.replace(/,\s*"upgrade": \{[^]*$/, "}}"));
   });
 
   afterEach(() => rmSync(join(home, ".."), { recursive: true, force: true }));

@@ -57,7 +57,7 @@ describe("pyralogd start", function () {
 
   const balances = (list: readonly unknown[]): void =>
     replace(homePaths(home).genesis, (text) =>
-      text.replace('"balances": []', `"balances": ${JSON.stringify(list)}`),
+      text.replace('"balances": [', `"balances": ${JSON.stringify(list).slice(0, -1)},`),
     );
 
   /** What the last run wrote on standard output. */

@@ -57,6 +57,7 @@ async function add(
     "[cluster]",
     "join = true",
     `members = "${all.join(",")}"`,
+    `Or run there: pyralogd config set cluster.join=true 'cluster.members=${all.join(",")}'`,
     `It learns first; then let it vote: pyralogd cluster member promote ${peer.peerId}`,
   ].join("\n");
 }

@@ -82,7 +82,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   );
 }
 
-function epochFromText(text: string): number {
+export function epochFromText(text: string): number {
   const epoch = Number(text);
   if (/^\d+$/.test(text) && epoch >= 1 && epoch <= epochMax) return epoch;
   throw new CommandError({

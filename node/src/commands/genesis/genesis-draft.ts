@@ -1,10 +1,9 @@
 /** A genesis file as JSON that commands change, and that is validated before it is saved. */
 import { createHash } from "node:crypto";
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { parseGenesis, type GenesisDocument } from "@pyralog/chain/types";
-import { CommandError, heightSigned, homePaths, replaceFile, requireNodeHome } from "#config";
+import { genesisToText, parseGenesis, type GenesisDocument } from "@pyralog/chain/types";
+import { CommandError, homePaths, replaceFile, requireNodeHome } from "#config";
 import { problemInGenesis, readGenesisFile } from "../genesis-file.ts";
+import { hasStarted } from "../has-started.ts";
 
 export interface DraftOptions {
   readonly home: string;
@@ -69,7 +68,8 @@ export class GenesisDraft {
     if (problem !== undefined) this.refuse(problem);
     if (text !== this.#original) {
       this.#refuseStarted();
-      replaceFile(this.path, { text, mode: 0o644 });
+      // In the form that the RPC serves, so that a joining node sees the same hash.
+      replaceFile(this.path, { text: genesisToText(this.document()), mode: 0o644 });
     }
     return createHash("sha256").update(readGenesisFile(this.path, this.path)).digest("hex");
   }
@@ -80,9 +80,7 @@ export class GenesisDraft {
   }
 
   #refuseStarted(): void {
-    if (this.#home === undefined) return;
-    const { data, signRecord } = homePaths(this.#home);
-    if (!existsSync(join(data, "chain.db")) && heightSigned(signRecord) === 0n) return;
+    if (this.#home === undefined || !hasStarted(this.#home)) return;
     throw new CommandError({
       code: "CHAIN_STARTED",
       message:

@@ -1,0 +1,162 @@
+/**
+ * A backup file is a ustar archive of regular files, so `tar` can list and unpack it. Its last
+ * entry, `SHA256`, holds the hash of every byte before it.
+ */
+import { createHash } from "node:crypto";
+import { mkdir, open, writeFile, type FileHandle } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import { CommandError } from "#config";
+
+/** The first `size` bytes of an open file. */
+export interface Entry {
+  readonly name: string;
+  readonly file: FileHandle;
+  readonly size: number;
+}
+
+const blockBytes = 512;
+const chunkBytes = 1024 * 1024;
+const nameBytesMax = 100;
+const trailerBytes = 4 * blockBytes;
+const safeName = /^(?!.*(?:^|\/)\.\.?(?:\/|$))[^/\\:]+(?:\/[^/\\:]+)*$/;
+
+export function isArchivable(name: string): boolean {
+  return safeName.test(name) && Buffer.byteLength(name) <= nameBytesMax;
+}
+
+/** Returns the archive's size and the hash in its last entry. */
+export async function writeArchive(
+  output: FileHandle,
+  entries: readonly Entry[],
+): Promise<{ readonly bytes: number; readonly sha256: string }> {
+  const hash = createHash("sha256");
+  let bytes = trailerBytes;
+  const write = (chunk: Uint8Array): Promise<void> => {
+    hash.update(chunk);
+    bytes += chunk.length;
+    return output.appendFile(chunk);
+  };
+  for (const { name, file, size } of entries) {
+    await write(headerOf(name, size));
+    for await (const chunk of chunksOf(file, { start: 0, size })) await write(chunk);
+    await write(new Uint8Array(padded(size) - size));
+  }
+  const sha256 = hash.digest("hex");
+  await output.appendFile(trailerOf(sha256));
+  await output.sync();
+  return { bytes, sha256 };
+}
+
+/** @throws CommandError `BACKUP_UNUSABLE` */
+export async function verifyArchive(path: string): Promise<void> {
+  await closing(await openArchive(path), (file) => verify(file, path));
+}
+
+async function verify(file: FileHandle, path: string): Promise<void> {
+  const size = (await file.stat()).size - trailerBytes;
+  const hash = createHash("sha256");
+  for await (const chunk of chunksOf(file, { start: 0, size })) hash.update(chunk);
+  const trailer = await readAt(file, { start: Math.max(size, 0), size: trailerBytes });
+  if (trailer.equals(trailerOf(hash.digest("hex")))) return;
+  const start = await readAt(file, { start: 0, size: blockBytes });
+  throw unusable(
+    path,
+    start.includes("ustar")
+      ? "it is damaged or cut off, as its checksum tells; take another copy"
+      : "`pyralogd backup` did not write it; a file of `etcdctl snapshot save` needs " +
+          "`pyralogd cluster restore`",
+  );
+}
+
+/** Of a verified archive. Only their owner can read the files. */
+export async function unpackArchive(path: string, directory: string): Promise<void> {
+  await closing(await openArchive(path), (file) => unpack(file, { path, directory }));
+}
+
+async function unpack(
+  file: FileHandle,
+  { path, directory }: { readonly path: string; readonly directory: string },
+): Promise<void> {
+  const end = (await file.stat()).size - trailerBytes;
+  for (let start = 0; start < end;) {
+    const header = await readAt(file, { start, size: blockBytes });
+    const [name = ""] = header.toString("utf8", 0, nameBytesMax).split("\0");
+    const size = Number.parseInt(header.toString("latin1", 124, 136), 8);
+    const isWhole = isArchivable(name) && size >= 0 && start + blockBytes + size <= end;
+    if (!isWhole) throw unusable(path, "`pyralogd backup` did not write it");
+    const target = join(directory, name);
+    await mkdir(dirname(target), { recursive: true, mode: 0o700 });
+    const chunks = chunksOf(file, { start: start + blockBytes, size });
+    await writeFile(target, chunks, { flag: "wx", mode: 0o600, flush: true });
+    start += blockBytes + padded(size);
+  }
+}
+
+export async function closing<Value>(
+  file: FileHandle,
+  work: (file: FileHandle) => Promise<Value>,
+): Promise<Value> {
+  try {
+    return await work(file);
+  } finally {
+    await file.close();
+  }
+}
+
+export function unusable(path: string, problem: string): CommandError {
+  const message = `${path} cannot be restored: ${problem}`;
+  return new CommandError({ code: "BACKUP_UNUSABLE", message });
+}
+
+async function openArchive(path: string): Promise<FileHandle> {
+  const file = await open(path).catch(() => undefined);
+  if (file !== undefined && (await file.stat()).isFile()) return file;
+  await file?.close();
+  throw unusable(path, "it is not a readable file; check its path and its mode");
+}
+
+/** Twelve octal digits hold sizes up to 64 GiB. */
+function headerOf(name: string, size: number): Buffer {
+  const header = Buffer.alloc(blockBytes);
+  if (size >= 8 ** 12) throw new RangeError(`${name} is too large for a backup`);
+  header.write(name);
+  header.write("0000600\u00000000000\u00000000000\0", 100);
+  header.write(`${size.toString(8).padStart(12, "0")}00000000000\0        0`, 124);
+  header.write("ustar\u000000", 257);
+  const sum = header.reduce((total, byte) => total + byte, 0);
+  header.write(`${sum.toString(8).padStart(6, "0")}\0`, 148);
+  return header;
+}
+
+function trailerOf(sha256: string): Buffer {
+  const trailer = Buffer.alloc(trailerBytes);
+  headerOf("SHA256", sha256.length + 1).copy(trailer);
+  trailer.write(`${sha256}\n`, blockBytes);
+  return trailer;
+}
+
+function padded(size: number): number {
+  return Math.ceil(size / blockBytes) * blockBytes;
+}
+
+interface Range {
+  readonly start: number;
+  readonly size: number;
+}
+
+async function* chunksOf(file: FileHandle, { start, size }: Range): AsyncGenerator<Buffer> {
+  for (let done = 0; done < size;) {
+    const chunk = await readAt(file, {
+      start: start + done,
+      size: Math.min(chunkBytes, size - done),
+    });
+    if (chunk.length === 0) throw new RangeError("a file shrank while it was read; try again");
+    done += chunk.length;
+    yield chunk;
+  }
+}
+
+async function readAt(file: FileHandle, { start, size }: Range): Promise<Buffer> {
+  const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, start);
+  return buffer.subarray(0, bytesRead);
+}

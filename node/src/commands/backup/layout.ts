@@ -1,0 +1,50 @@
+/** What `backup` and `restore` agree on. */
+import { existsSync, statSync } from "node:fs";
+import { join } from "node:path";
+import { CommandError, homePaths, type Config } from "#config";
+import { openTable } from "#io";
+import { PortError } from "#ports";
+
+export const manifestName = "backup.json";
+export const formatVersion = 1;
+/** In the format of `etcdctl snapshot save`. */
+export const recordsName = "records.db";
+/** In the order of copying: a start repairs tables that are behind chain.db, never ahead of it. */
+export const chainTables = ["index.db", "application.db", "chain.db"] as const;
+export const walName = "wal";
+
+/** The settings that name TLS files, with their paths. In the archive each is `tls/SETTING`. */
+export function tlsFiles({ cluster }: Config): readonly (readonly [key: string, path: string])[] {
+  const files = [
+    ["cluster.cert_file", cluster.certFile],
+    ["cluster.key_file", cluster.keyFile],
+    ["cluster.client_ca_file", cluster.clientCaFile],
+    ["cluster.etcd_ca_file", cluster.etcd.caFile],
+    ["cluster.etcd_cert_file", cluster.etcd.certFile],
+    ["cluster.etcd_key_file", cluster.etcd.keyFile],
+  ] as const;
+  return files.filter(([, path]) => path !== "");
+}
+
+/** A running node holds its tables' locks. @throws CommandError `HOME_IN_USE` for another user */
+export async function isRunning(home: string): Promise<boolean> {
+  const table = join(homePaths(home).data, "chain.db");
+  if (!existsSync(table)) return false;
+  const { uid } = statSync(table);
+  if ((process.getuid?.() ?? uid) !== uid) {
+    // Opening the table would leave files in it that the node cannot write.
+    const message = `${home} belongs to user ${uid}; run this as that user, as with \`sudo -u\``;
+    throw new CommandError({ code: "HOME_IN_USE", message });
+  }
+  try {
+    await (await openTable(table)).close();
+    return false;
+  } catch (error) {
+    if (!(error instanceof PortError)) throw error;
+    return error.code === "LOCKED";
+  }
+}
+
+export function progress(text: string): void {
+  if (process.stderr.isTTY) process.stderr.write(`${text}\n`);
+}

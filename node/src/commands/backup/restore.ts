@@ -1,0 +1,211 @@
+/** `pyralogd restore`: a node's home from a file of `pyralogd backup`. */
+import * as fs from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { equalBytes, textFromFile } from "@pyralog/chain/base";
+import { genesisToText, parseGenesis } from "@pyralog/chain/types";
+import {
+  CommandError,
+  heightSigned,
+  homePaths,
+  loadAgentText,
+  loadConfig,
+  loadNodeKey,
+  loadValidatorPublicKey,
+  replaceFile,
+  saveSettings,
+  syncDirectory,
+  type HomePaths,
+} from "#config";
+import { epochFromText, restoreCluster } from "../cluster/restore.ts";
+import { hasStarted } from "../has-started.ts";
+import { shellLine } from "../shell-line.ts";
+import { restoreSigning } from "../validator/restore-signing.ts";
+import { unpackArchive, unusable, verifyArchive } from "./archive.ts";
+import * as layout from "./layout.ts";
+
+export interface RestoreHomeOptions {
+  readonly home: string;
+  readonly file: string;
+  /** Allows a home that is not empty. */
+  readonly replace?: boolean | undefined;
+  readonly minIdEpoch?: string | undefined;
+  readonly json?: boolean | undefined;
+}
+
+interface Homes {
+  readonly own: HomePaths;
+  /** The unpacked backup. */
+  readonly saved: HomePaths;
+}
+
+const chainSources = {
+  kept: "the home's own blocks and chain state are kept",
+  restored: "blocks and chain state are the backup's; the node fetches later blocks from its peers",
+  absent:
+    "the backup has no chain: the node replays it from its peers, or state-syncs after " +
+    "`pyralogd join RPC_URL --trust HEIGHT:HASH`",
+} as const;
+
+/** An interrupted restore can be repeated with `--replace`. @throws CommandError, ConfigError */
+export async function restore(options: RestoreHomeOptions): Promise<string> {
+  const { home, file } = options;
+  const own = homePaths(home);
+  epochFromText(options.minIdEpoch ?? "1");
+  await refuseOccupied(own, options);
+  layout.progress("verifying the archive");
+  await verifyArchive(file);
+  const saved = homePaths(join(home, "restore.unfinished"));
+  fs.rmSync(saved.home, { recursive: true, force: true });
+  fs.mkdirSync(saved.home, { recursive: true, mode: 0o700 });
+  try {
+    layout.progress("unpacking it");
+    await unpackArchive(file, saved.home);
+    refuseMismatch({ own, saved }, file);
+    return await install({ own, saved }, options);
+  } finally {
+    fs.rmSync(saved.home, { recursive: true, force: true });
+  }
+}
+
+async function refuseOccupied(own: HomePaths, { replace }: RestoreHomeOptions): Promise<void> {
+  const { home } = own;
+  if (await layout.isRunning(home)) {
+    const message = `the node of ${home} runs; stop it first`;
+    throw new CommandError({ code: "HOME_IN_USE", message });
+  }
+  if (replace === true || ![dirname(own.configToml), own.data].some(isUsed)) return;
+  throw new CommandError({
+    code: "DATA_PRESENT",
+    message: `${home} holds a node already; restore into an empty --home, or give --replace`,
+  });
+}
+
+/** The chain data and the sign record of a home that has started belong to its genesis and key. */
+function refuseMismatch(homes: Homes, file: string): void {
+  const { own, saved } = homes;
+  const manifest = textOf(join(saved.home, layout.manifestName));
+  if (!manifest.startsWith(`{"format":${layout.formatVersion},`)) {
+    throw unusable(file, "this release does not know its format; install the one that wrote it");
+  }
+  if (!hasStarted(own.home)) return;
+  const [ours, theirs] = [own, saved].map(({ genesis }) => {
+    const parsed = parseGenesis(textOf(genesis));
+    return parsed.kind === "ok" ? genesisToText(parsed.value) : undefined;
+  });
+  const isOtherChain = ours !== undefined && ours !== theirs;
+  const hasKey = loadValidatorPublicKey(own.validatorKey).kind === "ok";
+  const isOtherKey = hasKey && !isSameValidator(homes) && heightSigned(own.signRecord) > 0n;
+  if (!isOtherChain && !isOtherKey) return;
+  throw new CommandError({
+    code: "CHAIN_DIFFERS",
+    message:
+      `${own.home} has run with another ${isOtherChain ? "genesis" : "validator key"} than the ` +
+      "backup's; restore into an empty --home",
+  });
+}
+
+async function install(homes: Homes, options: RestoreHomeOptions): Promise<string> {
+  const { own, saved } = homes;
+  const { home } = own;
+  for (const path of [own.data, own.logs]) fs.mkdirSync(path, { recursive: true, mode: 0o700 });
+  const signRecord = fs.existsSync(saved.signRecord)
+    ? fs.readFileSync(saved.signRecord)
+    : undefined;
+  // Before the key arrives, so that no crash leaves it free to sign; then for its failover setting.
+  await restoreSigning({ home, signRecord });
+  const previous = installConfiguration(homes);
+  const signing = await restoreSigning({ home, signRecord });
+  const chain = installChain(homes);
+  const file = join(saved.home, layout.recordsName);
+  const hasRecords = fs.existsSync(file);
+  if (hasRecords) saveSettings(home, { "cluster.members": "", "cluster.join": "false" });
+  const cluster = hasRecords
+    ? await restoreCluster({ ...options, file, replace: true })
+    : "the backup has no records";
+  const signedHeight = String(heightSigned(own.signRecord));
+  if (options.json === true) {
+    const epoch = /epoch (\d+)/.exec(cluster)?.[1];
+    const idEpoch = epoch === undefined ? undefined : Number(epoch);
+    const facts = { records: hasRecords, idEpoch, chain, signedHeight, signing: "off", previous };
+    return JSON.stringify({ home, ...facts });
+  }
+  const height = signedHeight === "0" ? "1" : signedHeight;
+  const resume = ["pyralogd", "validator", "resume", "--home", home, "--height", height];
+  const lines = cluster.replace(file, options.file).split("\n");
+  return [
+    ...lines.filter((line) => !line.startsWith("signing is off")),
+    chainSources[chain],
+    ...(previous === undefined ? [] : [`the previous configuration is in ${previous}`]),
+    lines.find((line) => line.startsWith("signing is off")) ?? signing,
+    "Only if the chain has no other validator, and the old machine is gone for good:",
+    shellLine([...resume, "--confirm-stopped", "--chain-halted"]),
+  ].join("\n");
+}
+
+/** Returns where the home's previous configuration was copied to. */
+function installConfiguration(homes: Homes): string | undefined {
+  const { own, saved } = homes;
+  const directory = dirname(own.configToml);
+  const previous = fs.existsSync(directory) ? fs.mkdtempSync(`${directory}.previous-`) : undefined;
+  if (previous !== undefined) fs.cpSync(directory, previous, { recursive: true });
+  const kept = new Set(newerFiles(homes).filter((path) => fs.existsSync(path)));
+  const source = dirname(saved.configToml);
+  for (const name of fs.readdirSync(source, { recursive: true, encoding: "utf8" })) {
+    const [from, to] = [join(source, name), join(directory, name)];
+    if (fs.statSync(from).isFile() && !kept.has(to)) copyPrivate(from, to);
+  }
+  for (const [key, path] of layout.tlsFiles(loadConfig({ home: own.home }))) {
+    const [from, to] = [join(saved.home, "tls", key), join(directory, "tls", basename(key))];
+    if (fs.existsSync(path) || !fs.existsSync(from)) continue;
+    copyPrivate(from, to);
+    saveSettings(own.home, { [key]: to });
+  }
+  return previous;
+}
+
+/** The same node may have rotated or encrypted its keys, or planned an upgrade, since. */
+function newerFiles(homes: Homes): readonly string[] {
+  const { own, saved } = homes;
+  const [ours, theirs] = [loadNodeKey(own.nodeKey), loadNodeKey(saved.nodeKey)];
+  if (ours.kind !== "ok" || theirs.kind !== "ok" || ours.value.peerId !== theirs.value.peerId) {
+    return [];
+  }
+  const keys = [
+    ...(loadAgentText(own.agentKey).kind === "ok" ? [own.agentKey] : []),
+    ...(isSameValidator(homes) ? [own.validatorKey] : []),
+  ];
+  return [...keys, own.upgrades];
+}
+
+function isSameValidator({ own, saved }: Homes): boolean {
+  const [ours, theirs] = [own, saved].map((one) => loadValidatorPublicKey(one.validatorKey));
+  return ours?.kind === "ok" && theirs?.kind === "ok" && equalBytes(ours.value, theirs.value);
+}
+
+/** chain.db moves last: until it is there, a repeated restore installs all of them again. */
+function installChain({ own, saved }: Homes): keyof typeof chainSources {
+  if (fs.existsSync(join(own.data, "chain.db"))) return "kept";
+  if (!fs.existsSync(join(saved.data, "chain.db"))) return "absent";
+  for (const name of [layout.walName, ...layout.chainTables]) {
+    const [from, to] = [join(saved.data, name), join(own.data, name)];
+    fs.rmSync(to, { recursive: true, force: true });
+    if (!fs.existsSync(from)) continue;
+    syncDirectory(from);
+    fs.renameSync(from, to);
+    syncDirectory(own.data);
+  }
+  return "restored";
+}
+
+function copyPrivate(from: string, to: string): void {
+  fs.mkdirSync(dirname(to), { recursive: true, mode: 0o700 });
+  replaceFile(to, { text: fs.readFileSync(from), mode: 0o600 });
+}
+
+function isUsed(directory: string): boolean {
+  return fs.existsSync(directory) && fs.readdirSync(directory).length > 0;
+}
+
+function textOf(path: string): string {
+  return fs.existsSync(path) ? textFromFile(fs.readFileSync(path)) : "";
+}

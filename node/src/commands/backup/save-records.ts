@@ -1,0 +1,63 @@
+/** The cluster's records as a file of `etcdctl snapshot save`, from a running or a stopped node. */
+import { createHash } from "node:crypto";
+import { writeFile } from "node:fs/promises";
+import { etcd } from "@pyralog/chain/codec";
+import { GrpcClient } from "@pyralog/grpc";
+import { memberIdOf } from "#cluster/machine";
+import { CommandError } from "#config";
+import { askCluster, type ClusterAccess } from "../cluster/ask-cluster.ts";
+import { withStoredMember } from "../cluster/stored-member.ts";
+import { showNodeId } from "../show-node-id.ts";
+
+const statusMethod = {
+  path: "/etcdserverpb.Maintenance/Status",
+  request: etcd.statusRequestWire,
+  response: etcd.statusResponseWire,
+};
+const snapshotMethod = {
+  path: "/etcdserverpb.Maintenance/Snapshot",
+  request: etcd.snapshotRequestWire,
+  response: etcd.snapshotResponseWire,
+};
+
+/** @throws CommandError as `askCluster` */
+export function saveServedRecords(access: ClusterAccess, file: string): Promise<void> {
+  return askCluster({ ...access, instead: () => "back it up with etcdctl" }, async (server) => {
+    const client = new GrpcClient(server);
+    try {
+      const { header } = await client.call(statusMethod, {});
+      const own = BigInt(memberIdOf(showNodeId(access.home)));
+      if (access.endpoint === undefined && header?.memberId !== own) {
+        throw new CommandError({
+          code: "CLUSTER_UNREACHABLE",
+          message: `another node answers at ${server.url}; name this one's port with --endpoint`,
+        });
+      }
+      await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
+    } finally {
+      client.close();
+    }
+  });
+}
+
+async function* blobsOf(answers: AsyncIterable<etcd.SnapshotResponse>): AsyncGenerator<Uint8Array> {
+  for await (const { blob } of answers) yield blob;
+}
+
+export function saveStoredRecords(
+  places: { readonly home: string; readonly scratch: string },
+  file: string,
+): Promise<void> {
+  return withStoredMember(places, (member) =>
+    writeFile(file, withHash(member.snapshot()), { mode: 0o600 }),
+  );
+}
+
+async function* withHash(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {
+  const hash = createHash("sha256");
+  for await (const chunk of chunks) {
+    hash.update(chunk);
+    yield chunk;
+  }
+  yield hash.digest();
+}

@@ -1,0 +1,80 @@
+/**
+ * The cluster data of a stopped node. Its table lacks what is only in the Raft log, so the member
+ * replays that: on a copy, and without a network.
+ */
+import { cp } from "node:fs/promises";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { ChainError } from "@pyralog/chain/base";
+import { openMember, type ClusterMember } from "#cluster/drivers";
+import { memberIdOf } from "#cluster/machine";
+import { CommandError, homePaths } from "#config";
+import { openDisk, openTable, systemClock, systemEntropy, systemTimers } from "#io";
+import { showNodeId } from "../show-node-id.ts";
+
+const stalledMsMax = 30_000;
+const pollMs = 20;
+const done = (): Promise<void> => Promise.resolve();
+
+/** The copy is made in `scratch`, which the caller removes. */
+export async function withStoredMember<Value>(
+  { home, scratch }: { readonly home: string; readonly scratch: string },
+  work: (member: ClusterMember) => Promise<Value>,
+): Promise<Value> {
+  await cp(join(homePaths(home).data, "cluster"), scratch, { recursive: true });
+  const self = showNodeId(home);
+  const table = await openTable(join(scratch, "data.db"));
+  const failures: unknown[] = [];
+  try {
+    const member = await openMember({
+      id: memberIdOf(self),
+      founders: [],
+      disk: await openDisk(scratch),
+      table,
+      wire: { self, start: done, stop: done, send: () => false, ban: () => undefined },
+      clock: systemClock,
+      timers: systemTimers,
+      entropy: systemEntropy,
+      log: { write: () => undefined },
+      quotaBytes: Number.MAX_SAFE_INTEGER,
+      freeBytes: () => Promise.resolve(Number.MAX_SAFE_INTEGER),
+      failed: (error) => failures.push(error),
+    });
+    try {
+      await member.start();
+      await elected(member);
+      await applied(member, failures);
+      return await work(member);
+    } finally {
+      await member.stop();
+    }
+  } finally {
+    await table.close();
+  }
+}
+
+/** A sole voter learns that its last entries are committed only by electing itself. */
+async function elected(member: ClusterMember): Promise<void> {
+  const [voter, ...others] = member.members().filter(({ isLearner }) => !isLearner);
+  if (others.length > 0 || voter?.id !== member.header().memberId) return;
+  try {
+    await member.readBarrier();
+  } catch (error) {
+    // A long replay, or keys that wait for the chain, fail the read after the election.
+    if (!(error instanceof ChainError) || member.status().leader === 0n) throw error;
+  }
+}
+
+async function applied(member: ClusterMember, failures: readonly unknown[]): Promise<void> {
+  for (let [last, stalledMs] = [-1n, 0]; stalledMs < stalledMsMax; stalledMs += pollMs) {
+    if (failures.length > 0) throw failures[0];
+    const { raftIndex, raftAppliedIndex } = member.status();
+    if (raftAppliedIndex >= raftIndex) return;
+    if (raftAppliedIndex !== last) [last, stalledMs] = [raftAppliedIndex, 0];
+    await sleep(pollMs);
+  }
+  throw new CommandError({
+    code: "CLUSTER_REFUSED",
+    message: "this member cannot replay its log without the others; start it, and try again",
+  });
+}

@@ -1,0 +1,44 @@
+/** `pyralogd doctor`: what would stop or expose a node. It changes nothing in the home. */
+import { checkConfig, checkNode, lineFromMistake, requireNodeHome } from "#config";
+import { checkGenesis } from "#validator/app";
+import { checkClock, checkDisk, checkKeys } from "./check-machine.ts";
+import { checkDataPort, checkPorts, findRunning } from "./check-ports.ts";
+import { findingsOf, type Finding } from "./finding.ts";
+
+export interface DoctorOptions {
+  readonly home: string;
+  /** The RPC URL of a node to compare clocks with. */
+  readonly compare?: string | undefined;
+  readonly json?: boolean | undefined;
+}
+
+/** `ok` is false if a check fails; warnings leave it true. @throws ConfigError without a home */
+export async function doctor(
+  options: DoctorOptions,
+): Promise<{ readonly ok: boolean; readonly text: string }> {
+  const { home, compare } = options;
+  requireNodeHome(home);
+  const { config } = checkConfig({ home, environment: process.env });
+  const node = await findRunning(config);
+  const running = node !== undefined;
+  const checks = [
+    ...checkHome(home),
+    ...(await checkClock({ blockTime: node?.blockTime, compare })),
+    ...checkDisk(config),
+    ...(await checkPorts(config, running)),
+    ...checkKeys(config),
+    ...(await checkDataPort(config, running)),
+  ];
+  const ok = checks.every(({ status }) => status !== "fail");
+  if (options.json === true) return { ok, text: JSON.stringify({ ok, home, running, checks }) };
+  const lines = checks.map((one) => `${one.status.padEnd(6)}${one.check.padEnd(11)}${one.message}`);
+  return { ok, text: lines.join("\n") };
+}
+
+function checkHome(home: string): readonly Finding[] {
+  const { ok, warn, fail } = findingsOf("config");
+  const { mistakes } = checkNode({ home, environment: process.env, checkGenesis });
+  if (mistakes.length === 0) return [ok("settings, keys and genesis are valid")];
+  // The service may get a password that this shell does not have.
+  return mistakes.map((one) => (one.code === "KEY_LOCKED" ? warn : fail)(lineFromMistake(one)));
+}

@@ -1,0 +1,17 @@
+export interface Finding {
+  readonly check: "config" | "clock" | "disk" | "ports" | "keys" | "data-port";
+  /** `fail`: the node cannot run, or its keys are exposed. */
+  readonly status: "ok" | "warn" | "fail";
+  readonly message: string;
+}
+
+/** Makes the findings of one check. */
+export function findingsOf(
+  check: Finding["check"],
+): Readonly<Record<Finding["status"], (message: string) => Finding>> {
+  return {
+    ok: (message) => ({ check, status: "ok", message }),
+    warn: (message) => ({ check, status: "warn", message }),
+    fail: (message) => ({ check, status: "fail", message }),
+  };
+}
