@@ -10,6 +10,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Figure } from "./measure.ts";
+import { failoverLatency } from "./sync/failover-latency.ts";
 import { measureReplay } from "./sync/replay.ts";
 import { measureStateSync } from "./sync/state-sync.ts";
 
@@ -18,6 +19,8 @@ type Report = (figure: Figure) => void;
 export async function run(report: Report): Promise<void> {
   const folder = mkdtempSync(join(tmpdir(), "pyralog-bench-"));
   try {
+    if (!process.argv.includes("--state") && !process.argv.includes("--replay"))
+      await failoverLatency(report);
     if (!process.argv.includes("--state")) await measureReplay(report, join(folder, "replay"));
     if (process.argv.includes("--replay")) return;
     const accounts = process.argv.includes("--small") ? 10_000 : 100_000;

@@ -6,6 +6,7 @@
 import { equalBytes, ok, refused, type Result } from "#base";
 import {
   blockProtocol,
+  encodeCommit,
   equalBlockIds,
   hashCommit,
   hashConsensusParams,
@@ -14,6 +15,7 @@ import {
   hashValidatorSet,
   verifyCommit,
   type Block,
+  type Commit,
   type Evidence,
   type Header,
   type SignatureVerifier,
@@ -30,14 +32,21 @@ export interface BlockJudges {
 
 export function validateBlock(
   state: ChainState,
-  options: { readonly block: Block; readonly judges: BlockJudges },
+  options: {
+    readonly block: Block;
+    readonly judges: BlockJudges;
+    /** A commit of the last block whose signatures are all verified. */
+    readonly verified?: Commit | undefined;
+  },
 ): Result<Block, ReplicaError> {
-  const { block, judges } = options;
+  const { block, judges, verified } = options;
   const header = checkHeader(state, block.header);
   if (header.kind === "refused") return header;
   const body = checkBody(block);
   if (body.kind === "refused") return body;
-  const commit = checkLastCommit(state, { block, crypto: judges.crypto });
+  const isVerified =
+    verified !== undefined && equalBytes(encodeCommit(verified), encodeCommit(block.lastCommit));
+  const commit = isVerified ? ok(block) : checkLastCommit(state, { block, crypto: judges.crypto });
   if (commit.kind === "refused") return commit;
   // After the commit is verified whole: the time is taken from the very signatures checked
   // (GO-2026-4361).

@@ -260,7 +260,10 @@ export class BlockSync {
     // The newest block alone is gossip's, which is faster and sends it anyhow.
     const isNewest = claimed === this.#next;
     if (isNewest && nowMs < this.#behindSinceMs + this.#limits.graceMs) return;
-    const windowEnd = this.#next + BigInt(this.#limits.windowHeights) - 1n;
+    const { windowHeights, windowStepHeights } = this.#limits;
+    const reach = this.#next + BigInt(windowHeights) - 1n;
+    const windowEnd =
+      windowHeights >= 2 * windowStepHeights ? reach - (reach % BigInt(windowStepHeights)) : reach;
     const end = windowEnd < claimed ? windowEnd : claimed;
     for (let height = this.#next; height <= end; height++) {
       if (height > this.#next && this.#isLaden(this.#unfit.get(height))) return;

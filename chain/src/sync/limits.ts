@@ -4,6 +4,8 @@ import { assert } from "#base";
 export interface SyncLimits {
   /** Heights that are asked for or held at one time, from the next one on. */
   readonly windowHeights: number;
+  /** The window moves by so many at once, so that requests and answers share packets. */
+  readonly windowStepHeights: number;
   readonly peerRequestsMax: number;
   /** Bytes of blocks held for later; beyond it only the next height is asked for. */
   readonly heldBytesMax: number;
@@ -33,6 +35,7 @@ export interface SyncLimits {
 
 const syncLimitsDefault: SyncLimits = {
   windowHeights: 32,
+  windowStepHeights: 8,
   peerRequestsMax: 8,
   heldBytesMax: 32 * 1024 * 1024,
   graceMs: 2_000,

@@ -20,6 +20,11 @@ import {
   loadState,
   openNode,
   SnapshotServer,
+<<<<<<< Updated upstream
+=======
+  withWriteBehind,
+  type Node,
+>>>>>>> Stashed changes
   type NodeOptions,
   type NodePorts,
 } from "#validator/drivers";
@@ -231,7 +236,7 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
     childrenMax: Math.ceil(availableParallelism() / 2),
   });
   closing.unshift(() => Promise.resolve(proofs.close()));
-  const ports = {
+  const ports = withWriteBehind({
     ...world,
     disk: await outer.openDisk(data),
     chainTable: await open("chain.db"),
@@ -241,7 +246,7 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
     log: logs.module("consensus"),
     metrics,
     proofs,
-  };
+  });
   return { ports, crypto, metrics, info, createWire };
 }
 

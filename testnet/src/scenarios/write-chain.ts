@@ -23,7 +23,7 @@ import { assert, defined, emptyBytes } from "@pyralog/chain/base";
 import { makeBlock, nextHeight } from "@pyralog/chain/replica";
 import { createApplication } from "@pyralog/node/validator/app";
 import { homePaths, loadValidatorKey, type ValidatorKey } from "@pyralog/node/config";
-import { loadState, openNode, type Node } from "@pyralog/node/validator/drivers";
+import { loadState, openNode, withWriteBehind, type Node } from "@pyralog/node/validator/drivers";
 import { loadCrypto, openDisk, openTable, systemClock, systemTimers } from "@pyralog/node/io";
 import { noMetrics, type Wire } from "@pyralog/node/ports";
 import { Wal } from "@pyralog/node/validator/stores";
@@ -60,11 +60,11 @@ export async function writeChain(
   const { blocks, holders, shown } = options;
   const { data } = homePaths(fleet.node(0).home);
   const { crypto } = await loadCrypto();
-  const tables = {
+  const { writeBehind, ...tables } = withWriteBehind({
     chainTable: await openTable(`${data}/chain.db`),
     applicationTable: await openTable(`${data}/application.db`),
     indexTable: await openTable(`${data}/index.db`),
-  };
+  });
   const disk = await openDisk(data);
   const keys = keysOf(fleet);
   const state = await loadState(tables.applicationTable, { versionsMax });
@@ -72,6 +72,7 @@ export async function writeChain(
   const node = await openNode({
     ports: {
       ...tables,
+      writeBehind,
       disk,
       wire: alone,
       clock: systemClock,

@@ -15,6 +15,7 @@ import {
   loadState,
   openNode,
   signRecordPath,
+  withWriteBehind,
   type Node,
   type NodeEvent,
 } from "@pyralog/node/validator/drivers";
@@ -254,16 +255,18 @@ export class SimNode {
     const { disk, wire } = ports;
     const places = await disk.list("");
     if (places.length === 0) await SignStore.create({ disk, path: signRecordPath });
-    const applicationTable = ports.table("application");
-    const state = await loadState(applicationTable, { versionsMax });
-    const time = await loadBlockTime(ports.table("chain"));
+    const tables = withWriteBehind({
+      applicationTable: ports.table("application"),
+      chainTable: ports.table("chain"),
+      indexTable: ports.table("index"),
+    });
+    const state = await loadState(tables.applicationTable, { versionsMax });
+    const time = await loadBlockTime(tables.chainTable);
     const application = this.#applicationOf({ state, time });
     const node = await openNode({
       ports: {
         ...ports,
-        applicationTable,
-        chainTable: ports.table("chain"),
-        indexTable: ports.table("index"),
+        ...tables,
         metrics: noMetrics,
         proofs: this.#options.proofs?.(ports.timers),
       },

@@ -32,7 +32,9 @@ import type { Clock, Log, Metrics, ProofChecker, Table, Timers } from "#ports";
 import type { BlockStore, StateStore } from "#validator/stores";
 import type { EvidenceDriver } from "./evidence-driver.ts";
 import type { CommittedBlock } from "./events.ts";
+import { driverLimits } from "./limits.ts";
 import { ProofDriver } from "./proof-driver.ts";
+import type { WriteBehind } from "./write-behind.ts";
 
 type DecidedBlock = Extract<Effect, { kind: "decided" }>;
 
@@ -54,6 +56,8 @@ export interface ExecutorWorld {
   readonly metrics: Metrics;
   /** Nobody where no block holds proofs. */
   readonly proofs?: ProofChecker | undefined;
+  /** Over the tables of the stores and the application. Without it, every write is synced. */
+  readonly writeBehind?: WriteBehind;
   /** The block is committed and durable; the pool, the index and subscribers follow. */
   readonly committed: (block: CommittedBlock) => Promise<void>;
 }
@@ -65,6 +69,8 @@ export class BlockExecutor {
   #lastSeenCommit: Commit | undefined;
   /** The block of this height that was found valid last. */
   #valid: string | undefined;
+  /** Blocks in a row that were not proposed here. */
+  #fetched = 0;
 
   constructor(
     world: ExecutorWorld,
@@ -83,6 +89,16 @@ export class BlockExecutor {
   /** The commit by which the last block was seen decided; none before the first block. */
   get lastSeenCommit(): Commit | undefined {
     return this.#lastSeenCommit;
+  }
+
+  /** Whether the block that was saved last is part of a replay, until it is applied. */
+  get isReplaying(): boolean {
+    return this.#world.writeBehind?.isDeferring === true;
+  }
+
+  /** Writes what a replay has deferred. */
+  async flush(): Promise<void> {
+    await this.#world.writeBehind?.flush();
   }
 
   /** valid(v): the block may come next, and the application takes it. */
@@ -109,7 +125,8 @@ export class BlockExecutor {
     const { crypto, evidence } = this.#world;
     await evidence.prepare(block.evidence, this.#state.consensusParams.evidence.maxBytes);
     const judges = { crypto, evidence: (pieces: readonly Evidence[]) => evidence[check](pieces) };
-    const verdict = validateBlock(this.#state, { block, judges });
+    const verified = check === "checkDecided" ? this.#lastSeenCommit : undefined;
+    const verdict = validateBlock(this.#state, { block, judges, verified });
     if (verdict.kind === "ok") this.#valid = blockIdKey(blockId);
     return verdict;
   }
@@ -136,9 +153,14 @@ export class BlockExecutor {
    * but came decided out of a peer's store is validated first.
    */
   async save({ block, blockId, parts, commit }: DecidedBlock): Promise<void> {
-    if (this.#valid !== blockIdKey(blockId))
-      agreed(await this.#validate({ block, blockId }, "checkDecided"));
-    await this.#world.blockStore.saveBlock({ block, blockId, parts, seenCommit: commit });
+    const { blockStore, writeBehind } = this.#world;
+    this.#fetched = this.#valid === blockIdKey(blockId) ? 0 : this.#fetched + 1;
+    if (this.#fetched > 0) agreed(await this.#validate({ block, blockId }, "checkDecided"));
+    const save = (): Promise<void> =>
+      blockStore.saveBlock({ block, blockId, parts, seenCommit: commit });
+    const { replayAfterBlocks, deferredTxsMax } = driverLimits;
+    const isReplayed = this.#fetched > replayAfterBlocks && block.txs.length <= deferredTxsMax;
+    await (isReplayed && writeBehind !== undefined ? writeBehind.beginBlock(save) : save());
     const value = parts.reduce((sum, { bytes }) => sum + bytes.length, 0);
     this.#world.metrics.set("consensus_block_size_bytes", { value });
   }
@@ -168,6 +190,7 @@ export class BlockExecutor {
     metrics.observe("state_block_processing_time", { value: elapsedMs });
     const { height } = block.header;
     await this.#world.committed({ height, block, blockId, commit, response, state });
+    if (this.isReplaying) await this.#world.writeBehind?.endBlock();
   }
 
   /** Brings the application alone past a block that the chain state covers already. */

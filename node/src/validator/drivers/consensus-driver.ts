@@ -55,6 +55,9 @@ type Told = Extract<Effect, { kind: (typeof toldKinds)[number] }>;
 
 const { consensusInputsMax, sliceMs } = driverLimits;
 
+/** A replay syncs one end marker in so many, and prunes the WAL up to it. */
+const markerSyncInterval = 1024n;
+
 export class ConsensusDriver {
   readonly #engine: Tendermint;
   readonly #wal: Wal;
@@ -149,6 +152,7 @@ export class ConsensusDriver {
   async stop(): Promise<void> {
     for (const cancel of this.#cancels) cancel();
     await this.#mailbox.close();
+    await this.#executor.flush();
   }
 
   /** What the WAL holds of the height; its marker is set where a crash came before it. */
@@ -235,9 +239,11 @@ export class ConsensusDriver {
     for (const cancel of this.#cancels) cancel();
     this.#cancels.clear();
     await this.#executor.save(decided);
-    await this.#wal.endOf(decided.height);
+    const isSynced = !this.#executor.isReplaying || decided.height % markerSyncInterval === 0n;
+    if (!isSynced) this.#wal.markEndOf(decided.height);
+    else await this.#wal.endOf(decided.height);
     await this.#executor.apply(decided);
-    await this.#wal.prune(decided.height);
+    if (isSynced) await this.#wal.prune(decided.height);
     this.#decisions++;
     if (this.#decisions === 2) this.#underWay.resolve();
   }

@@ -14,3 +14,4 @@ export { SnapshotServer } from "./state-sync/snapshot-server.ts";
 export { SyncProgress } from "./state-sync/sync-progress.ts";
 export { discardStateSync, hasBlocks, syncState } from "./state-sync/sync-state.ts";
 export { takingTurns } from "./taking-turns.ts";
+export { withWriteBehind } from "./write-behind.ts";

@@ -18,6 +18,13 @@ export const driverLimits = Object.freeze({
   blockLoadsQueuedMax: 1_024,
   /** Heights whose time and validators are at hand for late evidence. */
   pastBlocksRecentMax: 16,
+  /** After so many blocks in a row from peers' stores, a node is replaying. */
+  replayAfterBlocks: 8,
+  /** What a replaying node applies before it writes the application's state and the index. */
+  deferredBlocksMax: 64,
+  deferredBytesMax: 8 * 1024 * 1024,
+  /** A larger block's syncs cost little beside its execution. */
+  deferredTxsMax: 100,
   /** How long one kind of work may hold the event loop before it gives others a turn. */
   sliceMs: 5,
 });

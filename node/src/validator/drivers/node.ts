@@ -34,6 +34,7 @@ import type { MempoolDriver } from "./mempool-driver.ts";
 import { OwnVotes } from "./own-votes.ts";
 import { Proposer } from "./proposer.ts";
 import { SyncDriver } from "./sync-driver.ts";
+import type { WriteBehind } from "./write-behind.ts";
 
 export interface NodePorts {
   readonly disk: Disk;
@@ -41,6 +42,8 @@ export interface NodePorts {
   readonly chainTable: Table;
   readonly applicationTable: Table;
   readonly indexTable: Table;
+  /** Set by `withWriteBehind`, with the tables. */
+  readonly writeBehind?: WriteBehind;
   readonly wire: Wire;
   readonly clock: Clock;
   readonly timers: Timers;

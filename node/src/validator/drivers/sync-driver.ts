@@ -109,7 +109,9 @@ export class SyncDriver {
     height: Height,
   ): Promise<{ readonly block: Uint8Array; readonly commit: Uint8Array } | undefined> {
     const meta = await this.#blockStore.loadMeta(height);
-    const commit = await this.#blockStore.loadSeenCommit(height);
+    // The next block's own, which the peer then need not verify a second time.
+    const canonical = await this.#blockStore.loadCommit(height);
+    const commit = canonical ?? (await this.#blockStore.loadSeenCommit(height));
     if (meta === undefined || commit === undefined) return undefined;
     const parts: Uint8Array[] = [];
     for (let index = 0; index < meta.blockId.parts.total; index++) {

@@ -18,7 +18,7 @@ interface Marker {
 
 export class Wal {
   readonly #log: SegmentLog;
-  #markers: readonly Marker[];
+  #markers: Marker[];
 
   static async open(options: SegmentLogOptions): Promise<Wal> {
     const log = await SegmentLog.open(options);
@@ -35,7 +35,7 @@ export class Wal {
     }
   }
 
-  private constructor(log: SegmentLog, markers: readonly Marker[]) {
+  private constructor(log: SegmentLog, markers: Marker[]) {
     this.#log = log;
     this.#markers = markers;
   }
@@ -65,12 +65,17 @@ export class Wal {
 
   /** Marks, durably, that nothing before this point is needed to go on after this height. */
   async endOf(height: Height): Promise<void> {
-    const record = new Uint8Array(endBytes);
-    record[0] = endKind;
-    new DataView(record.buffer).setBigUint64(1, height);
-    this.#log.append(record);
+    this.#log.append(endRecord(height));
     await this.#log.sync();
-    this.#markers = [...this.#markers, { height, segment: this.#log.segments.last }];
+    this.#markers.push({ height, segment: this.#log.segments.last });
+  }
+
+  /**
+   * As `endOf`, durable with the next sync and before any later entry. A start sets the marker that
+   * a crash has lost. Nothing is pruned up to it.
+   */
+  markEndOf(height: Height): void {
+    this.#log.append(endRecord(height));
   }
 
   hasEndOf(height: Height): boolean {
@@ -97,6 +102,7 @@ export class Wal {
     // In case the marker stands just before the segment that was the last one when it was noted.
     await this.#log.removeBefore(marker.segment - 1);
     const { first } = this.#log.segments;
+    if ((this.#markers[0]?.segment ?? first) >= first) return;
     this.#markers = this.#markers.filter(({ segment }) => segment >= first);
   }
 
@@ -111,6 +117,13 @@ export class Wal {
     }
     return last;
   }
+}
+
+function endRecord(height: Height): Uint8Array {
+  const record = new Uint8Array(endBytes);
+  record[0] = endKind;
+  new DataView(record.buffer).setBigUint64(1, height);
+  return record;
 }
 
 function endHeightOf(record: Uint8Array): bigint | undefined {

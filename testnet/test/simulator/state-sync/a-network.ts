@@ -23,6 +23,7 @@ import {
   SnapshotServer,
   SyncProgress,
   syncState,
+  withWriteBehind,
   type Node,
   type NodePorts,
 } from "@pyralog/node/validator/drivers";
@@ -92,14 +93,14 @@ export class Network {
       ...sim.wire,
       send: (message) => sim.wire.send({ ...message, bytes: alter(message.bytes) }),
     };
-    const ports: NodePorts = {
+    const ports: NodePorts = withWriteBehind({
       ...sim,
       wire,
       applicationTable: sim.table("application"),
       chainTable: sim.table("chain"),
       indexTable: sim.table("index"),
       metrics: noMetrics,
-    };
+    });
     const { disk } = ports;
     if ((await disk.list("")).length === 0) await SignStore.create({ disk, path: signRecordPath });
     if (!(await hasBlocks(ports))) {
