@@ -73,6 +73,8 @@ program
   .description("check what a local network needs of this machine")
   .action(() => say(() => verbs.examine(home())));
 
+program.addCommand(verbs.demoCommand());
+
 await program.parseAsync();
 
 function home(): string {

@@ -5,6 +5,7 @@
  */
 export { addCluster } from "./add-cluster.ts";
 export { addNode } from "./add-node.ts";
+export { demoCommand } from "./demo/command.ts";
 export { heal, lag, partition } from "./disturb.ts";
 export { examine } from "./doctor.ts";
 export { payFromFaucet } from "./faucet.ts";
