@@ -20,11 +20,7 @@ import {
   loadState,
   openNode,
   SnapshotServer,
-<<<<<<< Updated upstream
-=======
   withWriteBehind,
-  type Node,
->>>>>>> Stashed changes
   type NodeOptions,
   type NodePorts,
 } from "#validator/drivers";
