@@ -58,6 +58,7 @@ import { logEvents } from "./log-events.ts";
 import { nodeInfoOf } from "./node-info.ts";
 import { encodeNodeInfo } from "./peer-info.ts";
 import { acceptParentControl } from "./parent-control.ts";
+import { openSequencer } from "./sequencer/open-sequencer.ts";
 import { recordMetrics } from "./metrics/record-metrics.ts";
 import { syncStateIfNew } from "./sync-state-if-new.ts";
 import { watchProgress } from "./watch-progress.ts";
@@ -185,7 +186,7 @@ async function run(parts: Run): Promise<void> {
   await node.start();
   closing.unshift(await runSigning({ node, failover, metrics }));
   const inDoubt = new InDoubtCount(metrics);
-  const served = { node, application, wire, info: inDoubt.shownIn(info), metrics };
+  const served = { node, application, wire, info: inDoubt.shownIn(info), metrics, crypto };
   const rpcPort = await openRpc(parts, served);
   await startMetrics({ setup, metrics, log: logs.module("rpc"), closing });
   const { chainId } = genesis;
@@ -248,9 +249,10 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
 
 /** Answers with the port. */
 async function openRpc(
-  { setup, logs, closing }: Run,
+  { setup, outer, logs, closing }: Run,
   served: Pick<BackendParts, "node" | "application" | "wire" | "info"> & {
     readonly metrics: MetricsRegistry;
+    readonly crypto: Crypto;
   },
 ): Promise<number> {
   const { config, genesisText } = setup;
@@ -259,7 +261,15 @@ async function openRpc(
   const { metrics } = served;
   const log = logs.module("rpc");
   const listener = { ...world, log, metrics, held: new ClientMemory() };
-  const rpc = createRpcServer({ backend, settings: config.rpc, ...listener });
+  const rollup = { config, chainId: setup.genesis.chainId, log: logs.module("rollup") };
+  const sequencer = openSequencer({ ...world, ...served, ...rollup, openTable: outer.openTable });
+  closing.unshift(() => sequencer.stop());
+  const rpc = createRpcServer({
+    backend,
+    settings: config.rpc,
+    sequencer: sequencer.ask,
+    ...listener,
+  });
   const port = await rpc.start();
   closing.unshift(() => rpc.stop());
   const { mempool } = served.node;
