@@ -29,6 +29,7 @@ import { ChainError, type Facts } from "@pyralog/chain/base";
  * - `DIVERGED`: members that have applied the same hold the same.
  * - `MEMBER_FAILED`: no member stops by itself.
  * - `ATOMICITY`: a transaction across clusters happens in all of them, once, or in none.
+ * - `RESURRECTED`: a replicated key or element is there again after its deletion.
  */
 export type Invariant =
   | "AGREEMENT"
@@ -55,6 +56,7 @@ export type Invariant =
   | "WATCH"
   | "DIVERGED"
   | "MEMBER_FAILED"
+  | "RESURRECTED"
   | "ATOMICITY";
 
 export class Violation extends ChainError<Invariant> {}

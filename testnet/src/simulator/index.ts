@@ -22,6 +22,13 @@ export {
   type AcrossSeedResult,
   type FixedAcrossOptions,
 } from "./cluster/across/index.ts";
+export {
+  drawReplicationOptions,
+  runReplicationSeed,
+  SimFederation,
+  type FixedReplicationOptions,
+  type Site,
+} from "./cluster/replication/index.ts";
 export { deeds } from "./churn.ts";
 export { contractDeeds } from "./contracts/index.ts";
 export { runFailoverSeed, type FailoverFault } from "./failover/index.ts";

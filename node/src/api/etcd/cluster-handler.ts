@@ -7,6 +7,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { checkRequestBytes, ClusterError, type Outcome } from "#cluster/mvcc";
 import { nobody, type Identity } from "#cluster/auth";
 import type { ClusterBackend } from "#cluster/machine";
+import type { Replicator } from "#federation/replication";
 import type { Caller } from "#api/grpc";
 import { inTime } from "./request-timeout.ts";
 import { etcdLimits as limits } from "./limits.ts";
@@ -15,6 +16,8 @@ import { WatchQuota } from "./watch-quota.ts";
 
 export interface ClusterHandlerOptions {
   readonly backend: ClusterBackend;
+  /** None where the store is not the built-in one. */
+  readonly replicator?: Replicator | undefined;
   /** Seconds since the Unix epoch. */
   readonly nowSecond: () => number;
 }
@@ -24,11 +27,13 @@ type Request = Partial<etcd.InternalRaftRequest>;
 
 export class ClusterHandler {
   readonly backend: ClusterBackend;
+  readonly replicator: Replicator | undefined;
   readonly nowSecond: () => number;
   readonly watchQuota: WatchQuota = new WatchQuota();
   readonly #tokens: TokenRenewals;
 
-  constructor({ backend, nowSecond }: ClusterHandlerOptions) {
+  constructor({ backend, replicator, nowSecond }: ClusterHandlerOptions) {
+    this.replicator = replicator;
     this.backend = backend;
     this.nowSecond = nowSecond;
     this.#tokens = new TokenRenewals(backend);
@@ -69,6 +74,12 @@ export class ClusterHandler {
 
   /** For what is read here without the log. */
   assertAllowed(request: Request, caller: Caller): void {
+    this.assertPermitted(request, caller);
+    refuse(this.backend.machine.replicas.routes.checkLocal(request, "read"));
+  }
+
+  /** The user's permissions alone, wherever the keys are. */
+  assertPermitted(request: Request, caller: Caller): void {
     const { auth, leases } = this.backend.machine;
     if (!auth.isEnabled) return;
     const asked = { ...etcd.internalRaftRequestWire.empty(), ...request };
@@ -76,11 +87,20 @@ export class ClusterHandler {
     refuse(auth.check(identified, (id) => leases.keysOf(id)));
   }
 
-  /** Through the log. */
+  /** Reads keys of a remote prefix at their home. Undefined if they are served here. */
+  async readRemote(
+    request: Pick<Request, "range" | "txn">,
+    caller: Caller,
+  ): Promise<Uint8Array | undefined> {
+    this.assertPermitted(request, caller);
+    return this.replicator?.read(request, (revision) => this.header(revision));
+  }
+
+  /** Through the log, or through that of the keys' home. */
   async propose(request: Request, caller: Caller): Promise<Outcome> {
     refuse(checkRequestBytes(caller.requestBytes + limits.requestFrameBytes));
     const header = { id: 0n, ...this.identityOf(caller) };
-    return valueOf(await inTime(this.backend.propose({ header, ...request })));
+    return valueOf(await inTime((this.replicator ?? this.backend).propose({ header, ...request })));
   }
 
   /** What the server itself asks for, such as the token of somebody who is not known yet. */

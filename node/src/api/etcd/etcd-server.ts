@@ -2,6 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { ClusterError } from "#cluster/mvcc";
 import type { ClusterBackend } from "#cluster/machine";
+import type { Replicator } from "#federation/replication";
 import type { Log } from "#ports";
 import { ClusterHandler } from "./cluster-handler.ts";
 import { createGateway } from "./gateway/gateway.ts";
@@ -20,10 +21,12 @@ import { lockMethods } from "./services/lock.ts";
 import { maintenanceMethods } from "./services/maintenance.ts";
 import { memberMethods } from "./services/members.ts";
 import { partitionMethods } from "./services/partitions.ts";
+import { replicationMethods } from "./services/replication.ts";
 import { watchMethods } from "./services/watch.ts";
 
 export interface EtcdServerOptions {
   readonly backend: ClusterBackend;
+  readonly replicator?: Replicator;
   readonly host: string;
   /** Zero for any that is free. */
   readonly port: number;
@@ -43,8 +46,8 @@ export interface EtcdServer {
 }
 
 export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
-  const { backend, hostNames = [], ...listener } = options;
-  const door = new ClusterHandler({ backend, nowSecond });
+  const { backend, replicator, hostNames = [], ...listener } = options;
+  const door = new ClusterHandler({ backend, replicator, nowSecond });
   return new GrpcServer({
     ...listener,
     methods: guarded(methodsOf(door), door),
@@ -74,6 +77,7 @@ function methodsOf(door: ClusterHandler): Methods {
     ...bulkMethods(door),
     ...partitionMethods(door),
     ...grantMethods(door),
+    ...replicationMethods(door),
   };
 }
 

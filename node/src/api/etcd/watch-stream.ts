@@ -6,6 +6,7 @@ import { once } from "node:events";
 import { etcd } from "@pyralog/chain/codec";
 import { textWithStatus } from "@pyralog/grpc";
 import { checkWatchRequest, ClusterError, type Watcher } from "#cluster/mvcc";
+import type { RemoteWatcher } from "#federation/replication";
 import type { ClusterHandler } from "./cluster-handler.ts";
 import { fragmentsOf } from "./fragments.ts";
 import type { StreamCall } from "#api/grpc";
@@ -15,6 +16,8 @@ interface Watch {
   readonly id: bigint;
   readonly request: etcd.WatchCreateRequest;
   watcher: Watcher;
+  /** The same, if the keys are those of a remote prefix. */
+  readonly remote: RemoteWatcher | undefined;
   /** Nothing was sent for it since the last look. */
   isQuiet: boolean;
 }
@@ -67,7 +70,7 @@ export class WatchStream {
       const request = await this.#call.receive();
       // Nobody would remove a watch that is created after the end.
       if (request === undefined || this.#isOver) return;
-      if (request.createRequest !== undefined) this.#create(request.createRequest);
+      if (request.createRequest !== undefined) await this.#create(request.createRequest);
       if (request.cancelRequest !== undefined) this.#cancel(request.cancelRequest.watchId);
       if (request.progressRequest !== undefined) this.#isProgressAsked = true;
       this.#wakeSender?.();
@@ -97,24 +100,43 @@ export class WatchStream {
     }
   }
 
-  #create(request: etcd.WatchCreateRequest): void {
+  async #create(request: etcd.WatchCreateRequest): Promise<void> {
     const asked = keptOf(request);
-    const cancelReason = this.#refusalOf(asked);
-    if (cancelReason !== undefined) {
+    const refuse = (cancelReason: string): void =>
       this.#control({ watchId: noWatchId, created: true, canceled: true, cancelReason });
-      return;
-    }
-    const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
+    const refusal = this.#refusalOf(asked);
+    if (refusal !== undefined) return refuse(refusal);
     const wake = (): void => {
       this.#ready.add(watch);
       this.#wakeSender?.();
     };
-    const watcher = this.#door.backend.machine.watch(asked, wake);
-    const watch: Watch = { id, request: asked, watcher, isQuiet: false };
+    let remote: RemoteWatcher | undefined;
+    try {
+      if (this.#isRemote(asked)) remote = await this.#door.replicator?.watch(asked, wake);
+    } catch (error) {
+      if (error instanceof ClusterError) return refuse(error.message);
+      throw error;
+    }
+    if (this.#isOver) return;
+    const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
+    const watcher = remote ?? this.#door.backend.machine.watch(asked, wake);
+    const watch: Watch = { id, request: asked, watcher, remote, isQuiet: false };
     this.#watches.set(id, watch);
     this.#door.watchQuota.take(asked);
     this.#ready.add(watch);
-    this.#control({ watchId: id, created: true });
+    this.#control({ watchId: id, created: true }, remote?.createdAt);
+  }
+
+  #isRemote({ key, rangeEnd }: etcd.WatchCreateRequest): boolean {
+    const { replicator, backend } = this.#door;
+    if (replicator === undefined || backend.machine.replicas.isEmpty) return false;
+    return replicator.isRemote({ range: { ...etcd.rangeRequestWire.empty(), key, rangeEnd } });
+  }
+
+  /** A watch ends when its keys get another home, whose revisions are others. */
+  #endOf({ remote, request }: Watch): ClusterError | undefined {
+    if (remote !== undefined) return remote.error;
+    return this.#isRemote(request) ? new ClusterError("REPLICA_WATCH_MOVED") : undefined;
   }
 
   /** Why it cannot be watched, in the words that a client is told; nothing where it can. */
@@ -138,7 +160,7 @@ export class WatchStream {
   #accessRefusalOf({ key, rangeEnd }: etcd.WatchCreateRequest): ClusterError | undefined {
     try {
       const range = { ...etcd.rangeRequestWire.empty(), key, rangeEnd };
-      this.#door.assertAllowed({ range }, this.#call);
+      this.#door.assertPermitted({ range }, this.#call);
       return undefined;
     } catch (error) {
       if (error instanceof ClusterError) return error;
@@ -167,6 +189,12 @@ export class WatchStream {
   /** What is next for one watch; then the others have their turn. */
   async #sendNext(watch: Watch): Promise<void> {
     this.#ready.delete(watch);
+    const cancelReason = this.#endOf(watch)?.message;
+    if (cancelReason !== undefined) {
+      this.#remove(watch.id);
+      this.#control({ watchId: watch.id, canceled: true, cancelReason });
+      return;
+    }
     const batch = watch.watcher.take(limits.watchBatchBytes);
     if (batch === undefined) return;
     if (batch.kind === "compacted") {
@@ -194,6 +222,11 @@ export class WatchStream {
     this.#isProgressAsked = false;
     const { revision } = this.#door.backend.machine;
     const watches = [...this.#watches.values()];
+    if (watches.some(({ remote }) => remote !== undefined)) {
+      // No one revision holds for them all.
+      for (const { id, watcher } of watches) this.#control({ watchId: id }, watcher.progress());
+      return;
+    }
     const isAhead = watches.some(({ request }) => request.startRevision > BigInt(revision));
     if (watches.length === 0 || isAhead) return;
     await this.#call.send(this.#response({ watchId: noWatchId }, revision));

@@ -9,6 +9,7 @@ import {
   restoredNote,
 } from "#cluster/machine";
 import { tableKeyBytesMax } from "#cluster/mvcc";
+import { replicasRestoredNote } from "#cluster/replicas";
 import type { Table, TableWrite } from "#ports";
 import { GroupTable } from "#cluster/stores";
 import { backupMagic, lengthBytes, recordWire } from "./backup.ts";
@@ -65,6 +66,7 @@ export async function restoreState(parts: {
   await table.write([
     { key: aboutKey, value: aboutWire.encode(own) },
     restoredNote,
+    replicasRestoredNote,
     ...notes.takeWrites(),
   ]);
   return ids.epoch;

@@ -24,10 +24,8 @@ import {
   decodeState,
   DeferredAnswer,
   deleteInSteps,
-  deleteKey,
   encodeState,
   hashVersions,
-  keysPerStep,
   kindOfEntry,
   Lessor,
   noteFromKey,
@@ -42,19 +40,27 @@ import {
   Watches,
   type Answer,
   type CommittedValues,
+  type KeyRange,
   type Keyspace,
   type KvHash,
   type Outcome,
   type Watcher,
 } from "#cluster/mvcc";
 import { Auth } from "#cluster/auth";
+import { Replicas } from "#cluster/replicas";
 import { BulkWrites } from "./bulk-writes.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
+import { LeaseRequests } from "./lease-requests.ts";
 import { ReservedIds } from "./reserved-ids.ts";
 import { ExternalWrites } from "./external-writes.ts";
 
 /** Seconds. As etcd has it with its usual timeouts: one and a half elections, rounded up. */
 const leaseTtlMin = 2;
+
+type Request = etcd.InternalRaftRequest;
+
+const noRequest = etcd.internalRaftRequestWire.empty();
+const whole = (request: Partial<Request>): Request => ({ ...noRequest, ...request });
 
 export interface MachineOptions {
   readonly committed: CommittedValues;
@@ -82,8 +88,10 @@ export class KeyValueMachine {
   readonly identity: ClusterIdentity;
   readonly auth: Auth;
   readonly across: CrossClusterState;
+  readonly replicas: Replicas;
   readonly reads: SnapshotReads;
   readonly #bulk: BulkWrites;
+  readonly #leasing: LeaseRequests;
   readonly #versions: Versions;
   readonly #notes = new Notes();
   #watches: Watches;
@@ -108,10 +116,23 @@ export class KeyValueMachine {
       store: this.#notes,
       keyspace: this.#keyspace,
       refusalOf: (request) => this.alarms.refusalOf(request),
+      isLockable: (txn) => this.replicas.routes.isLockable(txn),
       endRevision: () => {
-        if (this.#versions.endRevision()) this.#watches.notify();
+        finish(this.replicas.capture());
+        this.#endRevision();
       },
     });
+    this.#leasing = new LeaseRequests(this.#keyspace, (key) => this.across.isHeld(key));
+    const host = {
+      store: this.#notes,
+      keyspace: this.#keyspace,
+      refusalOf: (request: Partial<Request>) => this.#refusalOf(whole(request)),
+      answer: (request: Partial<Request>) => this.#answer(whole(request)),
+      lockOf: (range: KeyRange) => this.across.lockOf(range),
+      endRevision: () => this.#endRevision(),
+      wakeWatches: () => this.#watches.wakeAll(),
+    };
+    this.replicas = new Replicas(host, committed);
   }
 
   get appliedIndex(): number {
@@ -137,6 +158,7 @@ export class KeyValueMachine {
     }
     if (kind === "note") this.#notes.load(noteFromKey(key), value);
     if (kind === "longNote") this.#notes.loadLong(value);
+    if (kind === "replica") this.replicas.log.load(key, value);
     if (kind !== "state") return;
     const state = decodeState(value);
     this.#appliedIndex = state.appliedIndex;
@@ -149,6 +171,7 @@ export class KeyValueMachine {
     this.alarms.loaded();
     this.auth.loaded();
     this.across.loaded();
+    this.replicas.loaded();
   }
 
   /**
@@ -179,8 +202,10 @@ export class KeyValueMachine {
    * @yields as `applyInSteps`
    */
   *applyBefore(request: etcd.InternalRaftRequest): Work<Result<Outcome, ClusterError>> {
+    this.replicas.begin(request);
     const answer = yield* this.#answer(request);
-    if (this.#versions.endRevision()) this.#watches.notify();
+    if (!this.replicas.isEmpty) yield* this.replicas.capture();
+    this.#endRevision();
     if (answer.kind === "refused") return answer;
     return ok(Object.assign(answer.value, { revision: this.revision }));
   }
@@ -221,17 +246,18 @@ export class KeyValueMachine {
 
   /** All versions, with those that the next checkpoint removes. */
   get sizeBytes(): number {
-    return this.#versions.bytes + this.#versions.removedBytes;
+    const { removedBytes } = this.replicas.log.store;
+    return this.sizeInUseBytes + this.#versions.removedBytes + removedBytes;
   }
 
   /** What the quota counts. */
   get sizeInUseBytes(): number {
-    return this.#versions.bytes;
+    return this.#versions.bytes + this.replicas.log.store.bytes;
   }
 
   /** Bytes of values that the next checkpoint would write: when to make one. */
   get unsavedBytes(): number {
-    return this.#versions.unsavedBytes;
+    return this.#versions.unsavedBytes + this.replicas.log.store.unsavedBytes;
   }
 
   /** Everything since the last call, to be written as one batch. */
@@ -241,6 +267,7 @@ export class KeyValueMachine {
     this.#isSaving = true;
     const versions = this.#versions.takeWrites();
     const outside = this.outside.takeWrites();
+    const replicated = this.replicas.takeWrites();
     const index = this.#appliedIndex;
     const { revision, compactRevision, cleanedRevision } = this.#versions;
     const state = { appliedIndex: index, revision, compactRevision, cleanedRevision };
@@ -250,39 +277,51 @@ export class KeyValueMachine {
         [{ key: stateKey, value: encodeState(state) }],
         this.#notes.takeWrites(),
         outside.writes,
+        replicated.writes,
         versions.writes,
       ]),
       saved: () => {
         this.#isSaving = false;
         versions.saved();
         outside.saved();
+        replicated.saved();
       },
     };
   }
 
   /** Whether `clean` has nothing to do. */
   get isClean(): boolean {
-    return this.#versions.cleanedRevision === this.compactRevision;
+    return this.#versions.isClean && this.replicas.log.store.isClean;
   }
 
   /** Removes what compactions left, of so many keys and versions; false when nothing is left. */
   clean(max: number): boolean {
-    return this.#versions.clean(max);
+    return this.#versions.clean(max) || this.replicas.log.store.clean(max);
   }
 
-  *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+  #endRevision(): void {
+    if (this.#versions.endRevision()) this.#watches.notify();
+  }
+
+  #refusalOf(request: Request): ClusterError | undefined {
     const error =
       this.alarms.refusalOf(request) ??
       this.auth.check(request, (id) => this.leases.keysOf(id)) ??
       this.across.checkFree(request);
+    return error;
+  }
+
+  *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    const error = this.#refusalOf(request) ?? this.replicas.routes.checkLocal(request, "write");
     if (error !== undefined) return refused(error);
-    const { deleteRange, txn, leaseRevoke } = request;
+    const { deleteRange, txn, leaseRevoke, replicaCommand } = request;
+    if (replicaCommand.length > 0) return yield* this.replicas.apply(replicaCommand);
     if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
     if (txn !== undefined) return yield* this.#transact(txn);
-    if (leaseRevoke !== undefined) return yield* this.#revoke(leaseRevoke.id, request);
+    if (leaseRevoke !== undefined) return yield* this.#leasing.revoke(leaseRevoke.id, request);
     return (
       this.#answerKeys(request) ??
-      this.#answerLeases(request) ??
+      this.#leasing.answer(request, this.#appliedIndex) ??
       this.#answerOthers(request) ??
       this.#answerAuth(request)
     );
@@ -311,20 +350,6 @@ export class KeyValueMachine {
     }
     if (bulkBatch !== undefined) return this.#bulk.apply(bulkBatch);
     return compaction === undefined ? undefined : this.#compact(compaction);
-  }
-
-  #answerLeases(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
-    const { leaseGrant, leaseCheckpoint } = request;
-    if (leaseGrant !== undefined) return this.#grant(leaseGrant);
-    if (leaseCheckpoint !== undefined) {
-      for (const checkpoint of leaseCheckpoint.checkpoints) {
-        if (this.#isGrantedSince(checkpoint.id, request)) continue;
-        const error = this.leases.checkpoint(checkpoint);
-        if (error !== undefined) return refused(error);
-      }
-      return ok({ kind: "leaseCheckpoint" });
-    }
-    return undefined;
   }
 
   #answerOthers(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
@@ -371,37 +396,6 @@ export class KeyValueMachine {
     if (revision > BigInt(this.revision)) return refused(new ClusterError("REVISION_FUTURE"));
     this.#versions.compact(Number(revision));
     return ok({ kind: "compaction", response: { header: undefined } });
-  }
-
-  #grant(request: etcd.LeaseGrantRequest): Result<Answer, ClusterError> {
-    const granted = this.leases.grant(request, this.#appliedIndex);
-    if (granted.kind === "refused") return granted;
-    const { id, ttl } = granted.value;
-    const response = { header: undefined, id, ttl: BigInt(ttl), error: "" };
-    return ok({ kind: "leaseGrant", response });
-  }
-
-  /** Whether the id was granted again after the leader decided about the lease. */
-  #isGrantedSince(id: bigint, { decidedAt }: etcd.InternalRaftRequest): boolean {
-    return decidedAt > 0 && (this.leases.get(id)?.grantedAt ?? 0) > decidedAt;
-  }
-
-  /**
-   * All keys of the lease go in one revision; what is held goes after the outcome.
-   * @yields between batches of keys
-   */
-  *#revoke(id: bigint, request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
-    if (this.leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
-      return refused(new ClusterError("LEASE_NOT_FOUND"));
-    }
-    for (const [index, key] of (yield* this.leases.namesInSteps(id)).entries()) {
-      if ((index + 1) % keysPerStep === 0) yield;
-      const history = this.#versions.history(key);
-      const isFree = !this.across.isHeld(key);
-      if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
-    }
-    this.leases.revoke(id);
-    return ok({ kind: "leaseRevoke", response: { header: undefined } });
   }
 }
 

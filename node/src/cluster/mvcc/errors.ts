@@ -137,6 +137,58 @@ const refusals = {
   ),
   ACCOUNT_INVALID: refusal(invalidArgument, "an account of the chain has 20 bytes"),
 
+  REPLICATION_OFF: refusal(
+    failedPrecondition,
+    "replica: this node does not replicate; it needs the built-in store and federation.listen",
+  ),
+  REPLICA_INVALID: refusal(invalidArgument, "replica: invalid request"),
+  REPLICA_NOT_FOUND: refusal(notFound, "replica: the prefix is not replicated; see replica list"),
+  REPLICA_CONFLICT: refusal(failedPrecondition, "replica: the prefix cannot be replicated so"),
+  REPLICA_NOT_EMPTY: refusal(failedPrecondition, "replica: this cluster has keys under the prefix"),
+  REPLICA_NO_COPY: refusal(
+    failedPrecondition,
+    "replica: this cluster has no copy to promote; force the promotion of a passive one",
+  ),
+  REPLICA_NOT_SHARED: refusal(
+    grpcStatus.permissionDenied,
+    "replica: the home does not share the prefix with this cluster; run replica add there",
+  ),
+  REPLICA_QUOTA: refusal(resourceExhausted, "replica: the quota for peers is exceeded"),
+  REPLICA_SPANS_HOMES: refusal(failedPrecondition, "replica: the request spans several homes"),
+  REPLICA_NOT_HOME: refusal(failedPrecondition, "replica: this call is not forwarded to the home"),
+  REPLICA_LEASE: refusal(failedPrecondition, "replica: leases and locks do not span clusters"),
+  REPLICA_REVISION: refusal(
+    failedPrecondition,
+    "replica: revisions are local to each cluster; compare a key's mod revision, version or " +
+      "value, or send the transaction to the home",
+  ),
+  REPLICA_TYPE_WRONG: refusal(failedPrecondition, "replica: the key is of another type"),
+  REPLICA_VALUE_INVALID: refusal(invalidArgument, "replica: the value does not fit the type"),
+  REPLICA_WATCH_MOVED: refusal(
+    failedPrecondition,
+    "replica: the keys have moved to another home; read them again and start a new watch",
+  ),
+  /** After these two the request has had no effect. */
+  REPLICA_MOVING: refusal(unavailable, "replica: the prefix's home is moving; try again"),
+  REPLICA_UNREACHABLE: refusal(unavailable, "replica: a cluster is unreachable"),
+  /** Not `unavailable`, which some clients retry: the write may have happened, or has. */
+  REPLICA_IN_DOUBT: refusal(
+    grpcStatus.deadlineExceeded,
+    "replica: the home did not answer, and may have applied the write",
+  ),
+  REPLICA_LAGGING: refusal(
+    grpcStatus.deadlineExceeded,
+    "replica: the home applied the write, but it has not arrived here; see replica status",
+  ),
+  REPLICA_RESPONSE_LOST: refusal(
+    resourceExhausted,
+    "replica: the response is too large to forward; what the request wrote has taken effect",
+  ),
+  /** Between clusters only. */
+  REPLICA_EVICTED: refusal(failedPrecondition, "replica: evicted for being away too long"),
+  REPLICA_SESSION_OLD: refusal(grpcStatus.aborted, "replica: the subscription must start again"),
+  REPLICA_PEER_INVALID: refusal(grpcStatus.dataLoss, "replica: a peer broke the protocol"),
+
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),
   ID_COUNT_INVALID: refusal(invalidArgument, "invalid count of ids"),
   IDS_EXHAUSTED: refusal(resourceExhausted, "no ids are left"),
@@ -190,10 +242,13 @@ export type ClusterErrorCode = keyof typeof refusals;
 /** A refusal as etcd's clients see it: `status` is gRPC's number, `message` etcd's exact text. */
 export class ClusterError extends ChainError<ClusterErrorCode> {
   readonly status: number;
+  /** Follows the text. Only for refusals that etcd does not have. */
+  readonly detail: string;
 
-  constructor(code: ClusterErrorCode) {
+  constructor(code: ClusterErrorCode, detail = "") {
     const { status, text } = refusals[code];
-    super({ code, message: text });
+    super({ code, message: detail === "" ? text : `${text}: ${detail}` });
+    this.detail = detail;
     this.status = status;
   }
 }

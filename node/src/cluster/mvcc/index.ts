@@ -17,7 +17,16 @@ export {
 export { holds } from "./compare.ts";
 export { ClusterError, clusterErrorCodes, type ClusterErrorCode } from "./errors.ts";
 export { hashVersions, type KvHash } from "./hash-versions.ts";
-export { endless, isInside, isSingle, keyRange, nameFromSpan, type KeyRange } from "./key-range.ts";
+export type { KeyHistory, Version } from "./key-history.ts";
+export {
+  endless,
+  isInside,
+  isSingle,
+  keyRange,
+  nameFromSpan,
+  spanFromName,
+  type KeyRange,
+} from "./key-range.ts";
 export {
   checkPut,
   checkPutInside,
@@ -41,6 +50,7 @@ export {
   noteFromKey,
   noteKey,
   outsideKey,
+  replicaKeyPrefix,
   stateKey,
   tableKeyBytesMax,
 } from "./table-keys.ts";
@@ -48,5 +58,6 @@ export { decodeState, encodeState } from "./table-state.ts";
 export { touchedKeys } from "./touched-keys.ts";
 export { isReadOnly, transact } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
+export { spanOf } from "./version-records.ts";
 export { keysPerStep, Versions } from "./versions.ts";
 export { Watches, type Watcher } from "./watches.ts";

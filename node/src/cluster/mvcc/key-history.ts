@@ -70,6 +70,16 @@ export class KeyHistory {
     return row === noRow || all.isDeletion(row) ? noRow : row;
   }
 
+  /** Its last versions up to the revision, newest first. */
+  recent({ revision, count }: { readonly revision: number; readonly count: number }): Version[] {
+    const versions: Version[] = [];
+    for (let row = this.#newest; row !== noRow && versions.length < count;) {
+      if (this.#all.revisionOf(row) <= revision) versions.push(this.#all.get(row));
+      row = this.#all.previousOf(row);
+    }
+    return versions;
+  }
+
   /** @yields its versions from the revision on */
   *since(revision: number): Generator<Version, undefined> {
     const rows = this.#rows();

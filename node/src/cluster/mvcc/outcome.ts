@@ -49,6 +49,8 @@ export type Answer =
   | { readonly kind: "changeGrant" }
   | { readonly kind: "skipBlocks" }
   | { readonly kind: "resolveInDoubt" }
+  /** What a command for the replicated prefixes returns. */
+  | { readonly kind: "replica"; readonly value: Uint8Array }
   /** An entry without a request, such as a new leader's first. */
   | { readonly kind: "nothing" };
 

@@ -46,9 +46,11 @@ const writer = new Writer();
 export class ReplyEncoder {
   readonly #versions: Versions;
   readonly #chunks: Uint8Array[] = [];
+  readonly #bytesMax: number;
   #length = 0;
 
-  constructor(versions: Versions) {
+  constructor(versions: Versions, bytesMax: number = requestLimits.responseBytesMax) {
+    this.#bytesMax = bytesMax;
     this.#versions = versions;
   }
 
@@ -162,7 +164,7 @@ export class ReplyEncoder {
 
   #add(chunk: Uint8Array): void {
     this.#length += chunk.length;
-    if (this.#length > requestLimits.responseBytesMax) throw new ClusterError("RESPONSE_TOO_LARGE");
+    if (this.#length > this.#bytesMax) throw new ClusterError("RESPONSE_TOO_LARGE");
     this.#chunks.push(chunk);
   }
 }

@@ -20,7 +20,7 @@ type Header = etcd.ResponseHeader | undefined;
  */
 export class DeferredAnswer<Kind extends string, Response> {
   readonly kind: Kind;
-  readonly encode: (header: Header) => Encoding;
+  readonly encode: (header: Header, bytesMax?: number) => Encoding;
   readonly #wire: Message<Response>;
 
   constructor(parts: {
@@ -64,11 +64,11 @@ export class SnapshotReads {
   }
 
   /** Encodes the reply when asked to. */
-  deferred(reply: Reply): (header: Header) => Encoding {
+  deferred(reply: Reply): (header: Header, bytesMax?: number) => Encoding {
     const { versions } = this.#keyspace;
     const { compactRevision } = versions;
-    return (header) =>
-      this.#pinned(new ReplyEncoder(versions).encode(reply, header), compactRevision);
+    return (header, bytesMax) =>
+      this.#pinned(new ReplyEncoder(versions, bytesMax).encode(reply, header), compactRevision);
   }
 
   /** Another machine has taken the place of this one, whose table entries are dropped. */

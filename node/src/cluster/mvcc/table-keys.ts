@@ -7,7 +7,14 @@ import { sha256 } from "@pyralog/chain/crypto";
 import type { Place } from "./version-records.ts";
 
 const letterBytes = 1;
-const letters = { state: "a", longNote: "l", note: "n", outside: "o", version: "v" } as const;
+const letters = {
+  state: "a",
+  longNote: "l",
+  note: "n",
+  outside: "o",
+  replica: "r",
+  version: "v",
+} as const;
 const versionLetter = letters.version.charCodeAt(0);
 
 export const versionKeyBytes: number = letterBytes + 12;
@@ -18,6 +25,9 @@ export const tableKeyBytesMax = 4092;
 /** The one entry that says how far the rest of the table is. */
 export const stateKey: Uint8Array = bytesFromText(letters.state);
 
+/** The change log of replicated prefixes is a second store, whose keys follow this. */
+export const replicaKeyPrefix: Uint8Array = bytesFromText(letters.replica);
+
 export type TableEntryKind = keyof typeof letters;
 
 export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
@@ -26,6 +36,7 @@ export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
   if (letter === letters.note) return "note";
   if (letter === letters.longNote) return "longNote";
   if (letter === letters.outside) return "outside";
+  if (letter === letters.replica) return "replica";
   return letter === letters.state ? "state" : undefined;
 }
 

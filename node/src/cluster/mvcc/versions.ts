@@ -2,7 +2,7 @@
  * All kept versions of all keys. The index of keys and revisions lies in memory, what was written
  * lies in the engine by revision. Writes belong to the next revision until `endRevision`.
  */
-import { emptyBytes, latin1FromBytes, passing, type Work } from "@pyralog/chain/base";
+import { assert, emptyBytes, latin1FromBytes, passing, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { KeyHistory, type Version } from "./key-history.ts";
@@ -81,6 +81,10 @@ export class Versions {
   /** Of what the next checkpoint writes. */
   get unsavedBytes(): number {
     return this.#unsavedBytes;
+  }
+
+  get isClean(): boolean {
+    return this.#cleaned === this.#compacted;
   }
 
   get hasChanges(): boolean {
@@ -194,6 +198,19 @@ export class Versions {
     if (hasChanges) this.#revision++;
     this.#changes = 0;
     return hasChanges;
+  }
+
+  /** Leaves revisions out: the next write has the one after this. */
+  skipTo(revision: number): void {
+    assert(!this.hasChanges && revision >= this.#revision, "revisions are skipped between writes");
+    this.#revision = revision;
+  }
+
+  /** @yields the versions of the revision that is being written */
+  *uncommitted(): Generator<Version, undefined> {
+    for (let at = this.#logged - this.#changes; at < this.#logged; at++) {
+      yield this.#rows.get(this.#log[at] ?? 0);
+    }
   }
 
   /**

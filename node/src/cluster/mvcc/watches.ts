@@ -101,6 +101,11 @@ export class Watches {
     for (const { wake } of woken) wake();
   }
 
+  /** Makes everybody take again, although there may be nothing. */
+  wakeAll(): void {
+    for (const { wake } of this.#watches) wake();
+  }
+
   #take(watch: Watch, bytesMax: number): WatchBatch | undefined {
     const { compactRevision, revision } = this.#versions;
     watch.isIdle ||= watch.position > revision;

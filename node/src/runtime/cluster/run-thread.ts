@@ -8,6 +8,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import { memberIdOf, peerUrl } from "#cluster/machine";
 import { textFromPeerAddress, textFromTcpAddress } from "#config";
 import { openMember, type ClusterMember } from "#cluster/drivers";
+import { Replicator } from "#federation/replication";
 import { createEtcdServer } from "#api/etcd";
 import {
   createLibp2pWire,
@@ -79,17 +80,21 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     secretKey: order.secretKey,
     chainPeers: (discovered) => tell({ kind: "peers", discovered }),
   });
+  const ports = { clock: systemClock, timers: systemTimers, entropy: systemEntropy };
+  const replicator = new Replicator({ ...ports, member, network: federation.network, log, failed });
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
   const self = await peerIdFromSecretKey(order.secretKey);
   const hostNames = hostNamesOf(config, self);
-  const server = createEtcdServer({ backend: member, host, port, hostNames, ...tls, log });
+  const served = { backend: member, replicator };
+  const server = createEtcdServer({ ...served, host, port, hostNames, ...tls, log });
   await listenAt(config.listen, server);
   const clientUrls = clientUrlsOf(config, { self, host, port: server.address.port });
   member.announce({ name: order.moniker, clientUrls });
   tell({ kind: "open" });
 
   async function stop(): Promise<void> {
+    replicator.close();
     await Promise.all([server.close(), federation.stop()]);
     await member.stop();
     await table.close();

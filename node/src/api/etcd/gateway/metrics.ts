@@ -1,5 +1,7 @@
 /** `/metrics` in Prometheus' text format: those of etcd's metrics that mean the same here. */
 import { statusName } from "@pyralog/grpc";
+import { emptyBytes } from "@pyralog/chain/base";
+import { replicationMetrics } from "#federation/replication";
 import type { ClusterHandler } from "../cluster-handler.ts";
 import type { Calls } from "#api/grpc";
 import { versions } from "../services/maintenance.ts";
@@ -9,8 +11,9 @@ type Sample = readonly [labels: string, value: number | bigint | boolean];
 
 export function metricsReply(door: ClusterHandler, calls: Calls): Reply {
   const families = [...memberFamilies(door), ...storeFamilies(door), ...callFamilies(calls)];
+  const replication = replicationMetrics(door.replicator?.admin.list(emptyBytes) ?? []);
   const headers = { "Content-Type": "text/plain; version=0.0.4; charset=utf-8" };
-  return { status: 200, body: [...families, ...processFamilies()].join(""), headers };
+  return { status: 200, body: [...families, replication, ...processFamilies()].join(""), headers };
 }
 
 function memberFamilies({ backend }: ClusterHandler): readonly string[] {

@@ -76,6 +76,10 @@ async function range(
   }
   refuse(checkRangeRequest(request));
   if (!request.serializable) await door.readBarrier({ range: request });
+  if (door.replicator?.isRemote({ range: request }) === true) {
+    const response = await door.readRemote({ range: request }, caller);
+    if (response !== undefined) return response;
+  }
   door.assertAllowed({ range: request }, caller);
   return inSlices(door.backend.machine.reads.range(request, door.header()), caller);
 }
@@ -92,6 +96,10 @@ async function transact(
     return inSlices(outcome.encode(door.header(outcome.revision)), caller);
   }
   if (!isSerializable(request)) await door.readBarrier({ txn: request });
+  if (door.replicator?.isRemote({ txn: request }) === true) {
+    const response = await door.readRemote({ txn: request }, caller);
+    if (response !== undefined) return response;
+  }
   door.assertAllowed({ txn: request }, caller);
   return inSlices(door.backend.machine.reads.txn(request, door.header()), caller);
 }

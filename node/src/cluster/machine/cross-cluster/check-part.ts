@@ -27,6 +27,7 @@ import { heldRanges, readRanges } from "./written-ranges.ts";
  * - `malformed`: no valid transaction.
  * - `unsupported`: it has an else branch, a transaction inside, or asks for earlier values.
  * - `space`: the cluster takes no more data.
+ * - `replica`: a key is active-active, or has its home in another cluster.
  * - `permission`: the operator has not granted all that it touches to the account.
  * - `deadline`: it lies further ahead than the operator lets keys be held.
  * - `held`: another transaction holds one of the keys.
@@ -39,6 +40,7 @@ export type PartRefusal =
   | "malformed"
   | "unsupported"
   | "space"
+  | "replica"
   | "permission"
   | "deadline"
   | "held"

@@ -9,6 +9,7 @@ import {
   ClusterError,
   storedRules,
   touchedKeys,
+  type KeyRange,
   type Keyspace,
   type MachineStore,
 } from "#cluster/mvcc";
@@ -33,6 +34,8 @@ interface Parts {
   readonly keyspace: Keyspace;
   /** Why the cluster takes no such write now, whoever asks. */
   readonly refusalOf: (request: etcd.InternalRaftRequest) => ClusterError | undefined;
+  /** Whether this cluster is the home of all its keys. */
+  readonly isLockable: (txn: etcd.TxnRequest) => boolean;
   /** Ends the revision of what was written so far, and tells the watches. */
   readonly endRevision: () => void;
 }
@@ -42,6 +45,7 @@ export class CrossClusterState {
   readonly #store: MachineStore;
   readonly #keyspace: Keyspace;
   readonly #refusalOf: Parts["refusalOf"];
+  readonly #isLockable: Parts["isLockable"];
   readonly #endRevision: Parts["endRevision"];
   readonly #holds = new KeyLocks();
   /** The locks of in-doubt transactions, which stop linearizable reads too. */
@@ -49,7 +53,8 @@ export class CrossClusterState {
   readonly #backlog: Backlog;
   readonly #prepared = new Map<bigint, PreparedPart>();
 
-  constructor({ store, keyspace, refusalOf, endRevision }: Parts) {
+  constructor({ store, keyspace, refusalOf, isLockable, endRevision }: Parts) {
+    this.#isLockable = isLockable;
     this.#store = store;
     this.#keyspace = keyspace;
     this.#refusalOf = refusalOf;
@@ -119,6 +124,13 @@ export class CrossClusterState {
 
   isHeld(key: string): boolean {
     return this.#mayConcernAll || this.#holds.has(key);
+  }
+
+  /** Why the range cannot change its home now. */
+  lockOf(range: KeyRange): ClusterError | undefined {
+    if (this.#doubts.touches(range)) return new ClusterError("KEY_IN_DOUBT");
+    if (this.#mayConcernAll) return new ClusterError("CHAIN_BEHIND");
+    return this.#holds.touches(range) ? new ClusterError("KEY_HELD") : undefined;
   }
 
   /** Whether the chain may have decided what is not followed here: a leader has to look. */
@@ -288,6 +300,7 @@ export class CrossClusterState {
     if (txn === undefined) return no(part.refusal);
     const isFull = this.#refusalOf({ ...etcd.internalRaftRequestWire.empty(), txn }) !== undefined;
     if (isFull) return no("space");
+    if (!this.#isLockable(txn)) return no("replica");
     const limits = part.replyKey.length > 0 ? height.answerLimits : undefined;
     const judged = checkPart({
       txn,

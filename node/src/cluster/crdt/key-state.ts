@@ -1,0 +1,87 @@
+/** The replicated state of one key, and its merge: commutative, associative and idempotent. */
+import { compareBytes } from "@pyralog/chain/base";
+import {
+  bool,
+  bytes,
+  message,
+  repeated,
+  safeUint64,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+import { covers, dotWire, isVersionVector, join, type VersionVector } from "./version-vector.ts";
+
+const entryWire = message("pyralog.cluster.DottedEntry", {
+  actor: safeUint64(1),
+  counter: safeUint64(2),
+  /** Of the hybrid logical clock. */
+  time: safeUint64(3),
+  /** A register's value, an actor's share of a counter, or an element of a set. */
+  value: bytes(4),
+  /** Under last-writer-wins a deletion competes with concurrent values, so it is an entry. */
+  isDeletion: bool(5),
+});
+export type Entry = MessageValue<typeof entryWire>;
+
+export const keyStateWire = message("pyralog.cluster.KeyState", {
+  /** Writes that no later write has replaced, in the order of `compareEntries`. */
+  entries: repeated(1, entryWire),
+  /** Every write to the key that this state reflects, the entries included. */
+  context: repeated(2, dotWire),
+});
+export type KeyState = MessageValue<typeof keyStateWire>;
+
+export const absent: KeyState = { entries: [], context: [] };
+
+/** A state, and the version vector of its whole replica, which extends the state's context. */
+interface Side {
+  readonly state: KeyState;
+  readonly seen: VersionVector;
+}
+
+/** An entry survives unless one side has seen it and no longer holds it. */
+export function merge(one: Side, other: Side): KeyState {
+  const [lefts, rights] = [one.state.entries, other.state.entries];
+  const entries: Entry[] = [];
+  for (let [atLeft, atRight] = [0, 0]; ;) {
+    const [left, right] = [lefts[atLeft], rights[atRight]];
+    const order = orderOf(left, right);
+    const entry = order <= 0 ? left : right;
+    if (entry === undefined) break;
+    if (order === 0 || !hasSeen(order < 0 ? other : one, entry)) entries.push(entry);
+    if (order <= 0) atLeft++;
+    if (order >= 0) atRight++;
+  }
+  return { entries, context: join(one.state.context, other.state.context) };
+}
+
+function orderOf(left: Entry | undefined, right: Entry | undefined): number {
+  if (left === undefined) return 1;
+  return right === undefined ? -1 : compareEntries(left, right);
+}
+
+/** A replica collects a deletion without replacing it, so only the key's own context counts. */
+function hasSeen({ state, seen }: Side, entry: Entry): boolean {
+  return covers(state.context, entry) || (!entry.isDeletion && covers(seen, entry));
+}
+
+/** Elements that one transaction adds to a set share a dot, so the value is part of the order. */
+export function compareEntries(one: Entry, other: Entry): number {
+  if (one.actor !== other.actor) return one.actor - other.actor;
+  if (one.counter !== other.counter) return one.counter - other.counter;
+  return one.value === other.value ? 0 : compareBytes(one.value, other.value);
+}
+
+export function isSameEntries(one: readonly Entry[], other: readonly Entry[]): boolean {
+  return one.length === other.length && one.every((entry, at) => orderOf(entry, other[at]) === 0);
+}
+
+/** For states that another cluster sent. */
+export function isWellFormed({ entries, context }: KeyState): boolean {
+  return (
+    isVersionVector(context) &&
+    entries.every(
+      (entry, at) =>
+        entry.counter > 0 && covers(context, entry) && orderOf(entry, entries[at + 1]) < 0,
+    )
+  );
+}

@@ -1,0 +1,46 @@
+/** A dot names one transaction of one actor. A version vector names all of them up to its dots. */
+import { message, safeUint64, type MessageValue } from "@pyralog/chain/codec";
+
+export const dotWire = message("pyralog.cluster.Dot", {
+  actor: safeUint64(1),
+  counter: safeUint64(2),
+});
+export type Dot = MessageValue<typeof dotWire>;
+
+/** Sorted by actor. */
+export type VersionVector = readonly Dot[];
+
+const actorsMax = 4096;
+/** Leaves room to count on from whatever a peer claims. */
+const counterMax = 2 ** 48;
+
+export function counterOf(vector: VersionVector, actor: number): number {
+  for (const dot of vector) if (dot.actor === actor) return dot.counter;
+  return 0;
+}
+
+export function covers(vector: VersionVector, { actor, counter }: Dot): boolean {
+  return counterOf(vector, actor) >= counter;
+}
+
+export function dominates(vector: VersionVector, other: VersionVector): boolean {
+  return other.every((dot) => covers(vector, dot));
+}
+
+export function join(one: VersionVector, other: VersionVector): VersionVector {
+  const newer = other.filter((dot) => !covers(one, dot));
+  if (newer.length === 0) return one;
+  const kept = one.filter(({ actor }) => counterOf(newer, actor) === 0);
+  return [...kept, ...newer].toSorted((left, right) => left.actor - right.actor);
+}
+
+/** For vectors that another cluster sent. */
+export function isVersionVector(vector: VersionVector): boolean {
+  return (
+    vector.length <= actorsMax &&
+    vector.every(
+      ({ actor, counter }, index) =>
+        actor > (vector[index - 1]?.actor ?? 0) && counter > 0 && counter <= counterMax,
+    )
+  );
+}

@@ -1,0 +1,62 @@
+/** Applies the grants, checkpoints and revocations of leases. */
+import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError, deleteKey, keysPerStep, type Answer, type Keyspace } from "#cluster/mvcc";
+
+type Request = etcd.InternalRaftRequest;
+
+export class LeaseRequests {
+  readonly #keyspace: Keyspace;
+  readonly #isHeld: (key: string) => boolean;
+
+  /** `isHeld` tells whether a cross-cluster transaction locks a key. */
+  constructor(keyspace: Keyspace, isHeld: (key: string) => boolean) {
+    this.#keyspace = keyspace;
+    this.#isHeld = isHeld;
+  }
+
+  /** Undefined for a request that is neither a grant nor a checkpoint. */
+  answer(request: Request, index: number): Result<Answer, ClusterError> | undefined {
+    const { leaseGrant, leaseCheckpoint } = request;
+    if (leaseGrant !== undefined) return this.#grant(leaseGrant, index);
+    if (leaseCheckpoint === undefined) return undefined;
+    for (const checkpoint of leaseCheckpoint.checkpoints) {
+      if (this.#isGrantedSince(checkpoint.id, request)) continue;
+      const error = this.#keyspace.leases.checkpoint(checkpoint);
+      if (error !== undefined) return refused(error);
+    }
+    return ok({ kind: "leaseCheckpoint" });
+  }
+
+  /**
+   * All keys of the lease go in one revision; what is held goes after the outcome.
+   * @yields between batches of keys
+   */
+  *revoke(id: bigint, request: Request): Work<Result<Answer, ClusterError>> {
+    const { leases, versions } = this.#keyspace;
+    if (leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
+      return refused(new ClusterError("LEASE_NOT_FOUND"));
+    }
+    for (const [index, key] of (yield* leases.namesInSteps(id)).entries()) {
+      if ((index + 1) % keysPerStep === 0) yield;
+      const history = versions.history(key);
+      const isFree = !this.#isHeld(key);
+      if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
+    }
+    leases.revoke(id);
+    return ok({ kind: "leaseRevoke", response: { header: undefined } });
+  }
+
+  #grant(request: etcd.LeaseGrantRequest, index: number): Result<Answer, ClusterError> {
+    const granted = this.#keyspace.leases.grant(request, index);
+    if (granted.kind === "refused") return granted;
+    const { id, ttl } = granted.value;
+    const response = { header: undefined, id, ttl: BigInt(ttl), error: "" };
+    return ok({ kind: "leaseGrant", response });
+  }
+
+  /** Whether the id was granted again after the leader decided about the lease. */
+  #isGrantedSince(id: bigint, { decidedAt }: Request): boolean {
+    return decidedAt > 0 && (this.#keyspace.leases.get(id)?.grantedAt ?? 0) > decidedAt;
+  }
+}

@@ -1,0 +1,284 @@
+/**
+ * The CRDT states of all replicated keys, in a second multi-version store. Its history is the
+ * change log that peers follow: a revision there is a position here. So a slow peer costs no queue,
+ * and the compactions of clients do not concern it.
+ */
+import {
+  bytesFromLatin1,
+  concatBytes,
+  equalBytes,
+  latin1FromBytes,
+  type Work,
+} from "@pyralog/chain/base";
+import { bool, bytes, etcd, message, safeUint64, type MessageValue } from "@pyralog/chain/codec";
+import {
+  fingerprintOf,
+  isTombstone,
+  keyStateWire,
+  sumOfFingerprints,
+  type KeyState,
+} from "#cluster/crdt";
+import {
+  decodeState,
+  encodeState,
+  endless,
+  isInside,
+  replicaKeyPrefix,
+  spanFromName,
+  spanOf,
+  stateKey,
+  Versions,
+  type CommittedValues,
+  type KeyHistory,
+  type KeyRange,
+  type Version,
+} from "#cluster/mvcc";
+import type { TableWrite } from "#ports";
+import type { Change } from "./commands.ts";
+import type { Replica } from "./replica.ts";
+
+const recordWire = message("pyralog.cluster.ChangeRecord", {
+  state: bytes(1),
+  /** The dot of the transaction that made the change. */
+  actor: safeUint64(2),
+  counter: safeUint64(3),
+  /** The actor of the peer that sent it; zero for a local one. */
+  source: safeUint64(4),
+  /** Neither the transaction nor any entry of the state is later. */
+  time: safeUint64(5),
+  isTombstone: bool(6),
+});
+type ChangeRecord = MessageValue<typeof recordWire>;
+
+export type Cause = Pick<ChangeRecord, "actor" | "counter" | "source" | "time">;
+
+/** One change of the log, with its position. */
+export interface LoggedChange extends Cause, Change {
+  readonly position: number;
+}
+
+/** Of the keys that exist in a range. */
+export interface RangeSummary {
+  readonly range: KeyRange;
+  readonly digest: number;
+  readonly count: number;
+}
+
+/** A range as it was at a position that has not been cut. */
+interface Snapshot {
+  readonly range: KeyRange;
+  readonly position: number;
+}
+
+export class ChangeLog {
+  readonly #versions: Versions;
+  /** The position of each tombstone, oldest first. */
+  readonly #tombstones = new Map<string, number>();
+  /** Of each key's newest state, plus one, by the number of its history; computed on demand. */
+  #fingerprints = new Float64Array(0);
+  #liveBytes = 0;
+
+  constructor(committed: CommittedValues) {
+    this.#versions = new Versions({
+      getSync: (key) => committed.getSync(concatBytes([replicaKeyPrefix, key])),
+    });
+  }
+
+  /** The last one that is complete. */
+  get position(): number {
+    return this.#versions.revision;
+  }
+
+  /** Changes up to this position are cut. */
+  get trimmed(): number {
+    return Math.max(1, this.#versions.compactRevision);
+  }
+
+  get store(): Pick<Versions, "bytes" | "removedBytes" | "unsavedBytes" | "clean" | "isClean"> {
+    return this.#versions;
+  }
+
+  /** Of the newest states; the rest of the store's bytes is log. */
+  get liveBytes(): number {
+    return this.#liveBytes;
+  }
+
+  load(tableKey: Uint8Array, value: Uint8Array): void {
+    const key = tableKey.subarray(replicaKeyPrefix.length);
+    if (equalBytes(key, stateKey)) return this.#versions.restore(decodeState(value));
+    for (const record of this.#versions.load(key, value)) {
+      const name = latin1FromBytes(record.key);
+      this.#tombstones.delete(name);
+      if (!recordWire.decode(record.value).isTombstone) continue;
+      this.#tombstones.set(name, Number(record.modRevision));
+    }
+  }
+
+  loaded(): void {
+    for (const batch of this.#versions.batches({ from: "", to: endless })) {
+      for (const history of batch) this.#liveBytes += newestOf(history)?.bytes ?? 0;
+    }
+  }
+
+  /** With the changes of a revision that is not complete yet. */
+  stateOf(key: string): KeyState | undefined {
+    return this.#stateIn(newestOf(this.#versions.history(key)));
+  }
+
+  committedStateOf(key: string): KeyState | undefined {
+    return this.#stateIn(this.#versions.history(key)?.at(this.position));
+  }
+
+  write(
+    replica: Replica,
+    change: { readonly key: string; readonly state: KeyState; readonly cause: Cause },
+  ): void {
+    const { key, state, cause } = change;
+    let { time } = cause;
+    for (const entry of state.entries) time = Math.max(time, entry.time);
+    const record: ChangeRecord = {
+      state: keyStateWire.encode(state),
+      actor: cause.actor,
+      counter: cause.counter,
+      source: cause.source,
+      time,
+      isTombstone: isTombstone(state),
+    };
+    this.#forget(replica, key);
+    const value = spanOf(recordWire.encode(record));
+    this.#versions.put(key, { key: spanFromName(key), value, lease: 0n });
+    const written = this.#versions.history(key)?.newest;
+    this.#liveBytes += written?.bytes ?? 0;
+    const number = written?.history.number ?? 0;
+    if (number < this.#fingerprints.length) this.#fingerprints[number] = 0;
+    replica.logged = this.position + 1;
+    if (!record.isTombstone) return;
+    this.#tombstones.set(key, replica.logged);
+    replica.tombstones++;
+  }
+
+  /** Removes a key's state without a trace for peers. */
+  erase(replica: Replica, key: string): void {
+    const history = this.#versions.history(key);
+    if (history === undefined || history.count === 0) return;
+    this.#forget(replica, key);
+    this.#versions.delete(history);
+  }
+
+  endRevision(): void {
+    this.#versions.endRevision();
+  }
+
+  /** @yields the prefix's tombstones up to a position; each may be erased meanwhile */
+  *tombstonesUntil({ range }: Replica, position: number): Generator<string, undefined> {
+    for (const [key, writtenAt] of this.#tombstones) {
+      if (writtenAt > position) return;
+      if (isInside(range, key)) yield key;
+    }
+  }
+
+  /** @yields the keys of a range that have a state, in batches between which they may change */
+  *keysIn(range: KeyRange): Generator<readonly string[], undefined> {
+    for (const batch of this.#versions.batches(range)) {
+      yield batch.filter(({ count }) => count > 0).map(({ key }) => key);
+    }
+  }
+
+  /** @yields the key and position of each complete change after a position, of all prefixes */
+  *after(position: number): Generator<Version, undefined> {
+    for (const version of this.#versions.since(position + 1)) {
+      if (version.main > this.position) return;
+      if (!version.isDeletion) yield version;
+    }
+  }
+
+  read(version: Version): LoggedChange {
+    const { state, actor, counter, source, time } = this.#recordIn(version);
+    const key = bytesFromLatin1(version.history.key);
+    return { key, state, actor, counter, source, time, position: version.main };
+  }
+
+  trim(position: number): void {
+    this.#versions.compact(position);
+  }
+
+  /** @yields the states of a snapshot, tombstones included, in batches */
+  *contents({ range, position }: Snapshot): Generator<readonly Version[], undefined> {
+    for (const batch of this.#versions.batches(range)) {
+      yield batch.flatMap((history) => history.at(position) ?? []);
+    }
+  }
+
+  /**
+   * Divides a snapshot into adjacent ranges of `keysMax` keys each.
+   * @yields between batches of keys
+   */
+  *summarize(snapshot: Snapshot, keysMax: number): Work<readonly RangeSummary[]> {
+    const summaries: RangeSummary[] = [];
+    let [from, digest, count] = [snapshot.range.from, 0, 0];
+    for (const batch of this.contents(snapshot)) {
+      for (const version of batch) {
+        const fingerprint = this.#fingerprintOf(version);
+        if (fingerprint === 0) continue;
+        if (count === keysMax) {
+          summaries.push({ range: { from, to: version.history.key }, digest, count });
+          [from, digest, count] = [version.history.key, 0, 0];
+        }
+        digest = sumOfFingerprints(digest, fingerprint);
+        count++;
+      }
+      yield;
+    }
+    return [...summaries, { range: { from, to: snapshot.range.to }, digest, count }];
+  }
+
+  takeWrites(): { readonly writes: Iterable<TableWrite>; readonly saved: () => void } {
+    const { revision, compactRevision, cleanedRevision } = this.#versions;
+    const { writes, saved } = this.#versions.takeWrites();
+    // A cluster that has never replicated stores nothing here.
+    if (revision === 1) return { writes: [], saved };
+    const state = encodeState({ appliedIndex: 0, revision, compactRevision, cleanedRevision });
+    return { writes: prefixed({ key: stateKey, value: state }, writes), saved };
+  }
+
+  #forget(replica: Replica, key: string): void {
+    this.#liveBytes -= newestOf(this.#versions.history(key))?.bytes ?? 0;
+    if (this.#tombstones.delete(key)) replica.tombstones--;
+  }
+
+  #fingerprintOf(version: Version): number {
+    const { history, row } = version;
+    const isNewest = history.isNewest(row);
+    const known = isNewest ? (this.#fingerprints[history.number] ?? 0) : 0;
+    if (known > 0) return known - 1;
+    const state = keyStateWire.decode(this.#recordIn(version).state);
+    const fingerprint = fingerprintOf(history.key, state);
+    if (!isNewest) return fingerprint;
+    if (history.number >= this.#fingerprints.length) {
+      const grown = new Float64Array(2 * history.number + 1024);
+      grown.set(this.#fingerprints);
+      this.#fingerprints = grown;
+    }
+    this.#fingerprints[history.number] = fingerprint + 1;
+    return fingerprint;
+  }
+
+  #stateIn(version: Version | undefined): KeyState | undefined {
+    return version === undefined ? undefined : keyStateWire.decode(this.#recordIn(version).state);
+  }
+
+  #recordIn({ row }: Version): ChangeRecord {
+    return recordWire.decode(etcd.keyValueWire.decode(this.#versions.encoded(row)).value);
+  }
+}
+
+/** Undefined if the key does not exist. */
+export function newestOf(history: KeyHistory | undefined): Version | undefined {
+  return history !== undefined && history.count > 0 ? history.newest : undefined;
+}
+
+function* prefixed(first: TableWrite, rest: Iterable<TableWrite>): Generator<TableWrite> {
+  for (const writes of [[first], rest]) {
+    for (const write of writes) yield { ...write, key: concatBytes([replicaKeyPrefix, write.key]) };
+  }
+}

@@ -1,0 +1,121 @@
+/** Decodes a peer's batch and checks all of it, so that a refused batch changes nothing. */
+import { latin1FromBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import { CodecError, etcd } from "@pyralog/chain/codec";
+import {
+  isTombstone,
+  isValueOf,
+  isVersionVector,
+  isWellFormed,
+  keyStateWire,
+  timeMax,
+  type KeyState,
+  type Stamp,
+} from "#cluster/crdt";
+import { ClusterError, isInside, keysPerStep, type KeyRange } from "#cluster/mvcc";
+import { newestOf } from "./change-log.ts";
+import type { Batch, Change } from "./commands.ts";
+import type { Context } from "./context.ts";
+import { describePrefix, rangeFromBounds, type Replica } from "./replica.ts";
+
+/** A transaction, or a chunk of a repair. */
+export interface Part extends Stamp {
+  readonly range: KeyRange;
+  readonly states: ReadonlyMap<string, KeyState>;
+}
+
+export interface CheckedBatch {
+  readonly transactions: readonly Part[];
+  readonly chunks: readonly Part[];
+}
+
+/** What the store adds to a key and its value, at most. */
+const keyOverheadBytes = 48;
+const revisionMax = 2 ** 52;
+
+/** @yields between batches of keys */
+export function* checkBatch(
+  context: Context,
+  { replica, batch }: { readonly replica: Replica; readonly batch: Batch },
+): Work<Result<CheckedBatch, ClusterError>> {
+  const transactions: Part[] = [];
+  const chunks: Part[] = [];
+  const numbers = [batch.revision, batch.repaired?.generation ?? 0];
+  if (!isVersionVector(batch.seen) || numbers.some((one) => one > revisionMax)) return malformed();
+  for (const transaction of batch.transactions) {
+    const part = yield* partOf(replica, { ...transaction, range: replica.range });
+    if (part === undefined) return malformed();
+    transactions.push(part);
+  }
+  for (const chunk of batch.chunks) {
+    const range = rangeFromBounds(replica, chunk);
+    const part = range && (yield* partOf(replica, { ...chunk, actor: 0, counter: 0, range }));
+    if (part === undefined) return malformed();
+    chunks.push(part);
+  }
+  const error = checkGrowth(context, { replica, parts: [...transactions, ...chunks] });
+  return error === undefined ? ok({ transactions, chunks }) : refused(error);
+}
+
+function malformed(): Result<never, ClusterError> {
+  const detail = "the peer sent changes that are malformed or outside the prefix";
+  return refused(new ClusterError("REPLICA_PEER_INVALID", detail));
+}
+
+function* partOf(
+  { type }: Replica,
+  given: Omit<Part, "states"> & { readonly changes: readonly Change[] },
+): Work<Part | undefined> {
+  const { actor, counter, time, range, changes } = given;
+  if (time > timeMax || (counter > 0 && !isVersionVector([{ actor, counter }]))) return undefined;
+  const states = new Map<string, KeyState>();
+  for (const change of changes) {
+    const [key, state] = [latin1FromBytes(change.key), decoded(change.state)];
+    if (state === undefined || !isInside(range, key) || !isWellFormed(state)) return undefined;
+    if (!state.entries.every((entry) => entry.time <= time && isValueOf(type, entry))) {
+      return undefined;
+    }
+    if (states.set(key, state).size % keysPerStep === 0) yield;
+  }
+  return { actor, counter, time, range, states };
+}
+
+function decoded(encoded: Uint8Array): KeyState | undefined {
+  try {
+    return keyStateWire.decode(encoded);
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}
+
+/** A batch that does not grow the prefix passes, even beyond the quota or under an alarm. */
+function checkGrowth(
+  context: Context,
+  { replica, parts }: { readonly replica: Replica; readonly parts: readonly Part[] },
+): ClusterError | undefined {
+  const sizes = new Map<string, number>();
+  for (const { states } of parts) {
+    for (const [key, state] of states) {
+      const valueBytes = state.entries.reduce((sum, { value }) => sum + value.length, 0);
+      sizes.set(key, isTombstone(state) ? 0 : key.length + valueBytes);
+    }
+  }
+  let growth = 0;
+  for (const [key, size] of sizes) {
+    const before = newestOf(context.keyspace.versions.history(key))?.bytes;
+    if (before === undefined) growth += size > 0 ? size + keyOverheadBytes : 0;
+    else growth += size - before;
+  }
+  if (growth <= 0) return undefined;
+  const alarm = context.refusalOf({ leaseGrant: etcd.leaseGrantRequestWire.empty() });
+  return alarm ?? checkQuota(replica, growth);
+}
+
+export function checkQuota(replica: Replica, growth: number): ClusterError | undefined {
+  const { bytes, quotaBytes, self } = replica;
+  if (growth <= 0 || bytes + growth <= quotaBytes) return undefined;
+  const detail =
+    `${describePrefix(replica)} has ${bytes} of ${quotaBytes} bytes in ${self.name}; ` +
+    "delete keys, or raise it there with replica add --quota";
+  return new ClusterError("REPLICA_QUOTA", detail);
+}

@@ -1,0 +1,181 @@
+/** Adds, changes and removes replicated prefixes. */
+import { emptyBytes, equalBytes, type Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { absent, afterWrite, tick, valueOf } from "#cluster/crdt";
+import { ClusterError, type Version } from "#cluster/mvcc";
+import type { Configure } from "./commands.ts";
+import { draw, eachKey, hasLeasedKeys, valueIn, type Context } from "./context.ts";
+import { replicaLimits } from "./limits.ts";
+import { track, untrack } from "./local-writes.ts";
+import {
+  createReplica,
+  describePrefix,
+  isActiveActive,
+  isHome,
+  linkOf,
+  linkWire,
+  replicaWire,
+  type Replica,
+} from "./replica.ts";
+
+type Refusal = ClusterError | undefined;
+
+const conflict = (detail: string): ClusterError => new ClusterError("REPLICA_CONFLICT", detail);
+
+/** @yields between batches of keys */
+export function* configure(context: Context, command: Configure): Work<Refusal> {
+  const { prefix, mode, type } = command.request;
+  const known = context.routes.get(prefix);
+  if (known !== undefined) return reconfigure(context, { replica: known, command });
+  const replica = createReplica({
+    ...replicaWire.empty(),
+    prefix,
+    mode,
+    type,
+    self: command.self,
+    quotaBytes: replicaLimits.quotaBytesDefault,
+    skewMsMax: replicaLimits.skewMsDefault,
+    evictAfterMs: replicaLimits.evictAfterMsDefault,
+    clock: tick(0, context.entry.proposedAtMs),
+  });
+  replica.actor = draw(context, replica);
+  const error = checkRoom(context, replica) ?? context.lockOf(replica.range);
+  if (error !== undefined) return error;
+  const isEmpty = context.keyspace.versions.count(replica.range) === 0;
+  if (!isActiveActive(replica)) place(context, { replica, command, isEmpty });
+  const refusal =
+    setPeers(context, { replica, command }) ??
+    (isEmpty ? undefined : yield* checkKeys(context, { replica, command }));
+  if (refusal !== undefined) return refusal;
+  if (mode !== etcd.replicaMode.remote || replica.isFenced) yield* track(context, replica);
+  context.routes.add(replica);
+  context.wakeWatches();
+  return undefined;
+}
+
+interface Configuring {
+  readonly replica: Replica;
+  readonly command: Configure;
+}
+
+function checkRoom({ routes }: Context, replica: Replica): Refusal {
+  const [other] = routes.overlapping(replica.range);
+  if (other !== undefined) return conflict(`it overlaps ${describePrefix(other)}`);
+  const { prefixesMax } = replicaLimits;
+  return routes.all.length < prefixesMax ? undefined : conflict(`at most ${prefixesMax} prefixes`);
+}
+
+function place(context: Context, placing: Configuring & { readonly isEmpty: boolean }): void {
+  const { replica, command, isEmpty } = placing;
+  const { learned, hasPeerCopy } = command;
+  replica.placement = learned ?? { ...replica.placement, home: command.home ?? command.self };
+  if (!isHome(replica)) return;
+  if (learned !== undefined && isEmpty && hasPeerCopy) {
+    // A home that has lost the prefix takes it back from a peer.
+    replica.isFenced = true;
+    return;
+  }
+  // Copies of a home that removed the prefix and adds it again are of another lineage.
+  const drawn = draw(context, replica);
+  const identity = learned === undefined ? { origin: drawn } : { lineage: drawn };
+  const epoch = replica.placement.epoch + 1;
+  replica.placement = { ...replica.placement, ...identity, epoch, cut: [], dropper: "" };
+  replica.isServing = true;
+}
+
+/**
+ * Checks and measures the keys that are there already.
+ * @yields between batches of keys
+ */
+function* checkKeys(context: Context, { replica, command }: Configuring): Work<Refusal> {
+  const { range, type } = replica;
+  const isCounter = type === etcd.replicaType.counter;
+  if (isActiveActive(replica) ? isCounter && command.hasPeerCopy : !isHome(replica)) {
+    const why = isCounter ? "they would add to the peer's counters" : "only the home keeps its own";
+    return new ClusterError("REPLICA_NOT_EMPTY", `${why}; delete them here first`);
+  }
+  if (isActiveActive(replica) && (yield* hasLeasedKeys(context, range))) {
+    return new ClusterError("REPLICA_LEASE", "revoke the leases of keys under the prefix first");
+  }
+  let misfit: string | undefined;
+  const visit = (version: Version): void => {
+    replica.bytes += version.bytes;
+    if (!fits(type, () => valueIn(context, version))) misfit ??= version.history.key;
+  };
+  yield* eachKey(context, { range, visit });
+  if (misfit === undefined) return undefined;
+  const wanted = isCounter ? "a decimal integer" : "a sorted JSON array of strings without spaces";
+  const detail = `${describePrefix({ key: misfit.slice(0, 200) })} is not ${wanted}`;
+  return new ClusterError("REPLICA_VALUE_INVALID", detail);
+}
+
+/** Whether the type would read the value back unchanged. */
+function fits(type: number, read: () => Uint8Array): boolean {
+  if (type !== etcd.replicaType.counter && type !== etcd.replicaType.set) return true;
+  const value = read();
+  const state = afterWrite(absent, { type, value, stamp: { actor: 1, counter: 1, time: 1 } });
+  return value.length > 0 && equalBytes(valueOf(type, state) ?? emptyBytes, value);
+}
+
+function reconfigure(context: Context, { replica, command }: Configuring): Refusal {
+  const { request, home } = command;
+  if (request.mode !== replica.mode || request.type !== replica.type) {
+    return conflict("it is replicated in another mode or type; run replica remove first");
+  }
+  if (home !== undefined && home.id !== replica.placement.home.id) {
+    return conflict(`its home is ${replica.placement.home.name}; move it with replica promote`);
+  }
+  return setPeers(context, { replica, command });
+}
+
+function setPeers({ entry }: Context, { replica, command }: Configuring): Refusal {
+  const { request, peers } = command;
+  const isListed = (id: string): boolean => peers.some((peer) => peer.id === id);
+  const kept = replica.links.filter(({ id }) => !request.replacesPeers || isListed(id));
+  const added = peers
+    .filter(({ id }) => linkOf(replica, id) === undefined)
+    .map((peer) => ({
+      ...linkWire.empty(),
+      ...peer,
+      state: "connecting",
+      hasCopy: replica.mode !== etcd.replicaMode.remote,
+      addedAtMs: entry.proposedAtMs,
+    }));
+  const links = [...kept, ...added];
+  const { peersMax } = replicaLimits;
+  if (links.length > peersMax) return conflict(`at most ${peersMax} peers`);
+  const error = checkHomeListed({ ...replica, links });
+  if (error !== undefined) return error;
+  replica.links = links;
+  for (const name of ["quotaBytes", "skewMsMax", "evictAfterMs"] as const) {
+    if (request[name] > 0) replica[name] = request[name];
+  }
+  return undefined;
+}
+
+function checkHomeListed(replica: Replica): Refusal {
+  const { home } = replica.placement;
+  if (isActiveActive(replica) || isHome(replica) || linkOf(replica, home.id)) return undefined;
+  return conflict(`its home ${home.name} must be one of the peers`);
+}
+
+/**
+ * Drops the peers, and with the last of them the prefix. Local keys stay.
+ * @yields between batches of keys
+ */
+export function* remove(
+  context: Context,
+  { replica, peers }: { readonly replica: Replica; readonly peers: readonly string[] },
+): Work<Refusal> {
+  const links = replica.links.filter(({ id }) => peers.length > 0 && !peers.includes(id));
+  if (links.length > 0) {
+    const error = checkHomeListed({ ...replica, links });
+    if (error === undefined) replica.links = links;
+    return error;
+  }
+  yield* untrack(context, replica);
+  context.conflicts.clear(replica);
+  context.routes.remove(replica);
+  context.wakeWatches();
+  return undefined;
+}

@@ -1,0 +1,129 @@
+/** What every command works on, and the writes that several of them share. */
+import type { Result, Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { counterOf, hashOf, join, tick, type Stamp } from "#cluster/crdt";
+import {
+  deleteKey,
+  spanFromName,
+  spanOf,
+  type Answer,
+  type ClusterError,
+  type KeyRange,
+  type Keyspace,
+  type MachineStore,
+  type Version,
+} from "#cluster/mvcc";
+import { newestOf, type ChangeLog } from "./change-log.ts";
+import type { ConflictLog } from "./conflict-log.ts";
+import type { Replica } from "./replica.ts";
+import type { Routes } from "./routes.ts";
+
+/** What the machine around the replicas does for them. */
+export interface Host {
+  readonly keyspace: Keyspace;
+  readonly store: MachineStore;
+  /** Alarms, the permissions of the request's user, and locks. */
+  readonly refusalOf: (request: Partial<etcd.InternalRaftRequest>) => ClusterError | undefined;
+  /** Applies a client's write, with all checks, and leaves its revision open. */
+  readonly answer: (
+    request: Partial<etcd.InternalRaftRequest>,
+  ) => Work<Result<Answer, ClusterError>>;
+  /** Ends the revision of what was written so far, and tells the watches. */
+  readonly endRevision: () => void;
+  /** Whether a cross-cluster transaction locks, or may lock, a key of the range. */
+  readonly lockOf: (range: KeyRange) => ClusterError | undefined;
+  /** Makes every watch look again: its keys may be served elsewhere now. */
+  readonly wakeWatches: () => void;
+}
+
+export interface Context extends Host {
+  readonly log: ChangeLog;
+  readonly routes: Routes;
+  readonly conflicts: ConflictLog;
+  /** The entry that is being applied. */
+  entry: etcd.InternalRaftRequest;
+  /** Tells the driver. */
+  readonly changed: (replica: Replica) => void;
+}
+
+/** A number that no other entry draws: an entry's id is random in each run of each member. */
+export function draw({ entry }: Context, { self, actor, key }: Replica): number {
+  return 1 + (hashOf(`${self.id} ${key} ${actor} ${entry.id} ${entry.proposedAtMs}`) % 2 ** 48);
+}
+
+/** Peers then treat this cluster as new, and both directions start with a repair. */
+export function renewActor(context: Context, replica: Replica): void {
+  replica.formerActor = replica.actor;
+  replica.actor = draw(context, replica);
+  for (const link of replica.links) link.cursor = 0;
+}
+
+/** For the next local transaction, which `commit` ends. */
+export function nextStamp({ entry }: Context, { actor, seen, clock }: Replica): Stamp {
+  return { actor, counter: counterOf(seen, actor) + 1, time: tick(clock, entry.proposedAtMs) };
+}
+
+/** Records a transaction as applied. Its revisions must end before the next pause. */
+export function observe(replica: Replica, { actor, counter, time }: Stamp): void {
+  if (counter > 0) replica.seen = join(replica.seen, [{ actor, counter }]);
+  replica.clock = Math.max(replica.clock, time);
+}
+
+export function commit(context: Context): void {
+  context.log.endRevision();
+  context.endRevision();
+}
+
+/** Makes a merged value, or its absence, what clients read. */
+export function show(
+  { keyspace }: Context,
+  change: {
+    readonly replica: Replica;
+    readonly key: string;
+    readonly value?: Uint8Array | undefined;
+  },
+): void {
+  const { replica, key, value } = change;
+  const { versions, leases } = keyspace;
+  const before = newestOf(versions.history(key));
+  replica.bytes -= before?.bytes ?? 0;
+  if (value === undefined) {
+    if (before !== undefined) deleteKey(keyspace, before.history);
+    return;
+  }
+  versions.put(key, { key: spanFromName(key), value: spanOf(value), lease: 0n });
+  leases.attach(key, 0n);
+  replica.bytes += versions.history(key)?.newest?.bytes ?? 0;
+}
+
+export function valueIn({ keyspace }: Context, { row }: Version): Uint8Array {
+  return etcd.keyValueWire.decode(keyspace.versions.encoded(row)).value;
+}
+
+/**
+ * Visits the keys that clients see in a range.
+ * @yields between batches of keys
+ */
+export function* eachKey(
+  { keyspace }: Context,
+  { range, visit }: { readonly range: KeyRange; readonly visit: (version: Version) => void },
+): Work<void> {
+  for (const batch of keyspace.versions.batches(range)) {
+    for (const history of batch) {
+      const version = newestOf(history);
+      if (version !== undefined) visit(version);
+    }
+    yield;
+  }
+}
+
+/** @yields between batches of keys */
+export function* hasLeasedKeys(context: Context, range: KeyRange): Work<boolean> {
+  const { leases } = context.keyspace;
+  let isLeased = false;
+  const visit = ({ history }: Version): void => {
+    isLeased ||= leases.leaseOf(history.key) !== 0n;
+  };
+  if (leases.size > 0) yield* eachKey(context, { range, visit });
+  return isLeased;
+}

@@ -1,0 +1,41 @@
+/**
+ * Replicated prefixes as a cluster's log has them: their peers and homes, the CRDT state of their
+ * keys, and the change log that peers follow. Pure; `federation/replication` talks to the peers.
+ */
+export type { LoggedChange, RangeSummary, ChangeLog } from "./change-log.ts";
+export {
+  batchWire,
+  commandWire,
+  forwardedResultWire,
+  writeWire,
+  type Batch,
+  type Change,
+  type Chunk,
+  type Command,
+  type ForwardedResult,
+  type ForwardedWrite,
+  type KeyView,
+  type Transaction,
+} from "./commands.ts";
+export { replicaLimits } from "./limits.ts";
+export {
+  boundsOf,
+  describePrefix,
+  isActiveActive,
+  isHome,
+  isNewerPlacement,
+  linkOf,
+  mirrorSourceOf,
+  placementWire,
+  rangeFromBounds,
+  rangeOfPrefix,
+  type Link,
+  type Placement,
+  type Replica,
+} from "./replica.ts";
+export { Replicas, replicasRestoredNote } from "./replicas.ts";
+export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from "./requests.ts";
+export { hasSpareCopy } from "./promotion.ts";
+export type { Route } from "./routes.ts";
+export { statusOf } from "./status.ts";
+export { planTidy } from "./tidy.ts";

@@ -1,0 +1,164 @@
+/** Turns what clients write to a replicated prefix into changes of CRDT states. */
+import {
+  bytesFromText,
+  emptyBytes,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import {
+  absent,
+  afterSetChange,
+  afterWrite,
+  integerFrom,
+  valueOf,
+  type Stamp,
+} from "#cluster/crdt";
+import { ClusterError, keysPerStep, type Version } from "#cluster/mvcc";
+import {
+  commit,
+  eachKey,
+  nextStamp,
+  observe,
+  renewActor,
+  show,
+  valueIn,
+  type Context,
+} from "./context.ts";
+import { replicaLimits } from "./limits.ts";
+import { isActiveActive, type Replica } from "./replica.ts";
+
+type Updated = Result<Uint8Array, ClusterError>;
+
+/**
+ * Logs the open revision, whatever wrote it, as one transaction for each prefix that it touches.
+ * The caller ends the revision without a pause.
+ * @yields between batches of keys
+ */
+export function* capture(context: Context): Work<void> {
+  const { versions } = context.keyspace;
+  const stamps = new Map<Replica, Stamp>();
+  let count = 0;
+  for (const version of versions.uncommitted()) {
+    if (++count % keysPerStep === 0) yield;
+    const { history, row, isDeletion } = version;
+    const replica = context.routes.holderOf(history.key);
+    if (replica === undefined || !history.isNewest(row)) continue;
+    replica.bytes += (isDeletion ? 0 : version.bytes) - (history.at(versions.revision)?.bytes ?? 0);
+    if (!replica.isTracked) continue;
+    const stamp = stamps.get(replica) ?? nextStamp(context, replica);
+    stamps.set(replica, stamp);
+    logWrite(context, { replica, version, stamp });
+  }
+  for (const [replica, stamp] of stamps) {
+    observe(replica, stamp);
+    context.changed(replica);
+  }
+  context.log.endRevision();
+}
+
+function logWrite(
+  context: Context,
+  write: { readonly replica: Replica; readonly version: Version; readonly stamp: Stamp },
+): void {
+  const { replica, version, stamp } = write;
+  const { type, seen } = replica;
+  const { key } = version.history;
+  const value = version.isDeletion ? undefined : valueIn(context, version);
+  // A tombstone that was collected here is replaced too, on peers that still have it.
+  const before = context.log.stateOf(key) ?? { entries: [], context: seen };
+  const state = afterWrite(before, { type, stamp, value });
+  const cause = { actor: stamp.actor, counter: stamp.counter, time: stamp.time, source: 0 };
+  context.log.write(replica, { key, state, cause });
+}
+
+/**
+ * Gives the keys that are there a state. Their time is the earliest, so any real write wins.
+ * @yields between batches of keys
+ */
+export function* track(context: Context, replica: Replica): Work<void> {
+  if (replica.isTracked) return;
+  let stamp = { ...nextStamp(context, replica), time: 1 };
+  let last: Stamp | undefined;
+  const visit = (version: Version): void => {
+    logWrite(context, { replica, version, stamp });
+    // A dot for each key makes the backlog of an initial copy count keys.
+    [last, stamp] = [stamp, { ...stamp, counter: stamp.counter + 1 }];
+  };
+  yield* eachKey(context, { range: replica.range, visit });
+  if (last !== undefined) observe(replica, last);
+  replica.isTracked = true;
+  context.log.endRevision();
+  // No peer has a position before these changes, and they are too many for one transaction.
+  replica.trimmed = replica.logged;
+}
+
+/** @yields between batches of keys */
+export function* untrack(context: Context, replica: Replica): Work<void> {
+  replica.isTracked = false;
+  renewActor(context, replica);
+  for (const keys of context.log.keysIn(replica.range)) {
+    for (const key of keys) context.log.erase(replica, key);
+    yield;
+  }
+  context.log.endRevision();
+}
+
+/**
+ * Leaves the put to `capture`, like a client's.
+ * @yields as a put
+ */
+export function* increment(context: Context, { key, delta }: etcd.IncrementRequest): Work<Updated> {
+  const replica = authorized(context, { key, type: etcd.replicaType.counter });
+  if (replica.kind === "refused") return replica;
+  const state = context.log.stateOf(latin1FromBytes(key)) ?? absent;
+  const sum = (integerFrom(valueOf(replica.value.type, state) ?? emptyBytes) ?? 0n) + delta;
+  if (BigInt.asIntN(64, sum) !== sum) {
+    return refused(new ClusterError("REPLICA_VALUE_INVALID", "the counter would exceed 64 bits"));
+  }
+  const value = bytesFromText(String(sum));
+  const answer = yield* context.answer({ put: { ...etcd.putRequestWire.empty(), key, value } });
+  return answer.kind === "refused" ? answer : ok(value);
+}
+
+export function changeSet(context: Context, request: etcd.ChangeSetRequest): Updated {
+  const found = authorized(context, { key: request.key, type: etcd.replicaType.set });
+  if (found.kind === "refused") return found;
+  const [replica, key] = [found.value, latin1FromBytes(request.key)];
+  const stamp = nextStamp(context, replica);
+  const before = context.log.stateOf(key) ?? absent;
+  const state = afterSetChange(before, { ...request, stamp });
+  const value = valueOf(replica.type, state);
+  const { setElementBytesMax, setBytesMax } = replicaLimits;
+  const isLong = request.add.some((one) => bytesFromText(one).length > setElementBytesMax);
+  if (isLong || (request.add.length > 0 && (value?.length ?? 0) > setBytesMax)) {
+    const detail = `an element has at most ${setElementBytesMax} bytes, a set ${setBytesMax}`;
+    return refused(new ClusterError("REPLICA_VALUE_INVALID", detail));
+  }
+  if (request.add.length > 0 || state.entries.length < before.entries.length) {
+    context.log.write(replica, { key, state, cause: { ...stamp, source: 0 } });
+    show(context, { replica, key, value });
+    observe(replica, stamp);
+    commit(context);
+    context.changed(replica);
+  }
+  return ok(value ?? bytesFromText("[]"));
+}
+
+/** The user must be allowed to write the key and, since the value is returned, to read it. */
+function authorized(
+  context: Context,
+  { key, type }: { readonly key: Uint8Array; readonly type: number },
+): Result<Replica, ClusterError> {
+  const put = { ...etcd.putRequestWire.empty(), key, prevKv: true };
+  const error = context.refusalOf({ header: context.entry.header, put });
+  if (error !== undefined) return refused(error);
+  const replica = context.routes.holderOf(latin1FromBytes(key));
+  if (replica !== undefined && isActiveActive(replica) && replica.type === type) return ok(replica);
+  const name = type === etcd.replicaType.set ? "set" : "counter";
+  const detail = `use a key under a prefix added with --mode active-active --type ${name}`;
+  return refused(new ClusterError("REPLICA_TYPE_WRONG", detail));
+}

@@ -1,0 +1,172 @@
+/**
+ * Moves the home of a prefix. A planned move is one command at the old home, which stops writing
+ * and names what the new one must have applied; the placement then spreads from peer to peer, so
+ * the move ends even if whoever began it dies. A forced move starts a new lineage, and every copy
+ * of the old lineage is fenced and replaced.
+ */
+import type { Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { dominates } from "#cluster/crdt";
+import { ClusterError, type Version } from "#cluster/mvcc";
+import {
+  draw,
+  eachKey,
+  hasLeasedKeys,
+  renewActor,
+  show,
+  valueIn,
+  type Context,
+} from "./context.ts";
+import { track, untrack } from "./local-writes.ts";
+import {
+  isHome,
+  isNewerPlacement,
+  linkOf,
+  type Link,
+  type Placement,
+  type Replica,
+} from "./replica.ts";
+
+interface Promotion {
+  readonly replica: Replica;
+  readonly dropsOldCopy: boolean;
+}
+
+/** A new home's revisions start so far above the old one's, which may have gone on unseen. */
+const revisionGap = 2 ** 32;
+
+/** @yields between batches of keys */
+export function* release(
+  context: Context,
+  { replica, link, dropsOldCopy }: Promotion & { readonly link: Link },
+): Work<ClusterError | undefined> {
+  const { placement, seen, self } = replica;
+  if (placement.home.id === link.id) return undefined;
+  if (!replica.isServing || !replica.isTracked) return new ClusterError("REPLICA_MOVING");
+  const locked = context.lockOf(replica.range);
+  if (locked !== undefined) return locked;
+  if (yield* hasLeasedKeys(context, replica.range)) {
+    const detail = "leases cannot move; revoke those of keys under the prefix, or let them expire";
+    return new ClusterError("REPLICA_LEASE", detail);
+  }
+  setPlacement(context, {
+    replica,
+    placement: {
+      ...placement,
+      epoch: placement.epoch + 1,
+      home: { id: link.id, name: link.name },
+      cut: seen,
+      revision: context.keyspace.versions.revision,
+      dropper: dropsOldCopy ? self.id : "",
+    },
+  });
+  return undefined;
+}
+
+export function force(context: Context, promotion: Promotion): ClusterError | undefined {
+  const { replica, dropsOldCopy } = promotion;
+  const { placement, self } = replica;
+  if (replica.isServing) return undefined;
+  if (!replica.isTracked || placement.epoch === 0) return new ClusterError("REPLICA_NO_COPY");
+  const heard = linkOf(replica, placement.home.id)?.revision ?? 0;
+  replica.isFenced = false;
+  setPlacement(context, {
+    replica,
+    placement: {
+      origin: placement.origin,
+      epoch: placement.epoch + 1,
+      lineage: draw(context, replica),
+      home: self,
+      cut: [],
+      // An old home that took over unseen has added a gap of its own.
+      revision: Math.max(placement.revision + revisionGap, heard),
+      dropper: dropsOldCopy && !isHome(replica) ? placement.home.id : "",
+    },
+  });
+  return undefined;
+}
+
+interface Placing {
+  readonly replica: Replica;
+  readonly placement: Placement;
+}
+
+/** @yields between batches of keys */
+export function* adopt(context: Context, { replica, placement }: Placing): Work<void> {
+  const old = replica.placement;
+  if (!isNewerPlacement(placement, old)) return;
+  // A home that learns of a move from a peer has not made it: it was forced, or restored.
+  const wasServing = replica.isServing;
+  const isOtherLineage = old.epoch > 0 && old.lineage !== placement.lineage;
+  setPlacement(context, { replica, placement });
+  if (wasServing || isHome(replica)) yield* track(context, replica);
+  if (!replica.isTracked || !(wasServing || isOtherLineage)) return;
+  replica.isFenced = true;
+  replica.seen = [];
+  renewActor(context, replica);
+  // The end of a lease must not delete a key that is another home's now.
+  const visit = (version: Version): void => {
+    const { key } = version.history;
+    if (context.keyspace.leases.leaseOf(key) === 0n) return;
+    show(context, { replica, key, value: valueIn(context, version) });
+  };
+  yield* eachKey(context, { range: replica.range, visit });
+  context.endRevision();
+}
+
+function setPlacement(context: Context, { replica, placement }: Placing): void {
+  replica.placement = placement;
+  replica.isServing = false;
+  replica.isPreparing = false;
+  if (placement.dropper === replica.self.id) replica.mode = etcd.replicaMode.remote;
+  context.wakeWatches();
+}
+
+/**
+ * Does what has become due after a command: a new home starts to serve, and a home in remote mode
+ * keeps CRDT states exactly while a peer copies from it.
+ * @yields between batches of keys
+ */
+export function* settle(context: Context, replica: Replica): Work<void> {
+  if (!isHome(replica) || replica.isFenced) return;
+  if (!replica.isServing) {
+    if (dominates(replica.seen, replica.placement.cut)) yield* takeOver(context, replica);
+    return;
+  }
+  if (replica.mode !== etcd.replicaMode.remote) return;
+  if (replica.links.some(({ hasCopy }) => hasCopy)) yield* track(context, replica);
+  else if (replica.isTracked) yield* untrack(context, replica);
+}
+
+/**
+ * Writes every key anew, so that no revision of the old home matches one here.
+ * @yields between batches of keys
+ */
+function* takeOver(context: Context, replica: Replica): Work<void> {
+  const { versions } = context.keyspace;
+  replica.revisionFloor = Math.max(versions.revision, replica.placement.revision) + revisionGap;
+  versions.skipTo(replica.revisionFloor);
+  const visit = (version: Version): void => {
+    version.history.created = replica.revisionFloor + 1;
+    show(context, { replica, key: version.history.key, value: valueIn(context, version) });
+  };
+  yield* eachKey(context, { range: replica.range, visit });
+  context.endRevision();
+  replica.isServing = true;
+}
+
+/** Whether a cluster in remote mode holds a copy that it has no use for. */
+export function hasSpareCopy(replica: Replica): boolean {
+  const { mode, isTracked, isPreparing, isFenced } = replica;
+  const isNeeded = isPreparing || isFenced || isHome(replica);
+  return mode === etcd.replicaMode.remote && isTracked && !isNeeded;
+}
+
+/** @yields between batches of keys */
+export function* dropCopy(context: Context, replica: Replica): Work<void> {
+  yield* untrack(context, replica);
+  replica.seen = [];
+  const visit = ({ history }: Version): void => show(context, { replica, key: history.key });
+  yield* eachKey(context, { range: replica.range, visit });
+  context.endRevision();
+}

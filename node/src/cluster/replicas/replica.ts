@@ -1,0 +1,177 @@
+/** What a cluster records about one replicated prefix. Only commands of the log change it. */
+import { bytesFromLatin1, emptyBytes, latin1FromBytes } from "@pyralog/chain/base";
+import {
+  bool,
+  bytes,
+  embedded,
+  etcd,
+  message,
+  repeated,
+  safeUint64,
+  string,
+  uint32,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+import { dotWire } from "#cluster/crdt";
+import { endless, type KeyRange } from "#cluster/mvcc";
+
+type Mutable<Value> = { -readonly [Name in keyof Value]: Value[Name] };
+
+export const clusterNameWire = message("pyralog.cluster.ClusterName", {
+  id: string(1),
+  name: string(2),
+});
+
+/** Where the home is. Peers pass it on, and adopt one that is newer. */
+export const placementWire = message("pyralog.cluster.Placement", {
+  /** Drawn by the first home. Prefixes of different origins never exchange anything. */
+  origin: safeUint64(1),
+  /** Zero until the home has been heard, and in active-active mode. */
+  epoch: safeUint64(2),
+  /** Drawn by each forced promotion. A copy of another lineage may hold writes that were lost. */
+  lineage: safeUint64(3),
+  home: embedded(4, clusterNameWire),
+  /** What the new home must have applied before it serves. */
+  cut: repeated(5, dotWire),
+  /** The last revision that is known of the old home. */
+  revision: safeUint64(6),
+  /** The id of an old home that is to drop its copy. */
+  dropper: string(7),
+});
+export type Placement = MessageValue<typeof placementWire>;
+
+export const linkWire = message("pyralog.cluster.ReplicaLink", {
+  id: string(1),
+  name: string(2),
+  /** From the peer: the position in its change log that is applied here, under which actor id. */
+  cursorActor: safeUint64(3),
+  cursor: safeUint64(4),
+  /** The sum of both generations when digests were last compared. */
+  verified: safeUint64(5),
+  /** Batches apply in order: the session, and the number of its last batch. */
+  session: safeUint64(6),
+  batch: safeUint64(7),
+  /** The peer's revision at that batch. */
+  revision: safeUint64(8),
+  state: string(9),
+  detail: string(10),
+  /** To the peer: what it has acknowledged, under which actor id. */
+  actor: safeUint64(11),
+  acknowledged: safeUint64(12),
+  /** It has acknowledged this position, and all that it had written by then is applied here. */
+  stable: safeUint64(13),
+  seen: repeated(14, dotWire),
+  hasCopy: bool(15),
+  heardAtMs: safeUint64(16),
+  addedAtMs: safeUint64(17),
+  isEvicted: bool(18),
+});
+export type Link = Mutable<MessageValue<typeof linkWire>>;
+
+export const replicaWire = message("pyralog.cluster.Replica", {
+  prefix: bytes(1),
+  mode: uint32(2),
+  type: uint32(3),
+  self: embedded(4, clusterNameWire),
+  links: repeated(5, linkWire),
+  placement: embedded(6, placementWire),
+  quotaBytes: safeUint64(7),
+  skewMsMax: safeUint64(8),
+  evictAfterMs: safeUint64(9),
+  actor: safeUint64(10),
+  /** The keys here reflect every transaction that it covers. */
+  seen: repeated(11, dotWire),
+  clock: safeUint64(12),
+  /** Whether the keys have CRDT states. In remote mode only while the prefix is being moved. */
+  isTracked: bool(13),
+  /** This cluster is the home, and has all that the old one wrote. */
+  isServing: bool(14),
+  /** The copy is of another lineage, and is being replaced. */
+  isFenced: bool(15),
+  /** A cluster in remote mode takes a copy in order to become the home. */
+  isPreparing: bool(16),
+  /** Revisions up to this one may be those of an earlier home. */
+  revisionFloor: safeUint64(17),
+  /** Positions in the change log: of the prefix's last change, and of its last one that was cut. */
+  logged: safeUint64(18),
+  trimmed: safeUint64(19),
+  /** Rises when a repair extends `seen`, which the change log cannot express. */
+  generation: safeUint64(20),
+  bytes: safeUint64(21),
+  tombstones: safeUint64(22),
+  conflicts: safeUint64(23),
+  unreplicated: safeUint64(24),
+  /** The actor id before the last renewal, to name this cluster in conflicts. */
+  formerActor: safeUint64(25),
+});
+
+export interface Replica extends Mutable<MessageValue<typeof replicaWire>> {
+  /** The prefix, as keys are held in memory. */
+  readonly key: string;
+  readonly range: KeyRange;
+  links: readonly Link[];
+}
+
+export function createReplica(stored: MessageValue<typeof replicaWire>): Replica {
+  const key = latin1FromBytes(stored.prefix);
+  return { ...stored, prefix: bytesFromLatin1(key), key, range: rangeOfPrefix(key) };
+}
+
+export function rangeOfPrefix(prefix: string): KeyRange {
+  let last = prefix.length - 1;
+  while (prefix[last] === "\u00FF") last--;
+  if (last < 0) return { from: prefix, to: endless };
+  const to = prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1);
+  return { from: prefix, to };
+}
+
+/** A part of the prefix as it travels: an empty end stands for the end of the prefix. */
+interface Bounds {
+  readonly from: Uint8Array;
+  readonly to: Uint8Array;
+}
+
+export function boundsOf(replica: Replica, { from, to }: KeyRange): Bounds {
+  const end = to === replica.range.to ? emptyBytes : bytesFromLatin1(to);
+  return { from: bytesFromLatin1(from), to: end };
+}
+
+/** Returns undefined if the bounds leave the prefix. */
+export function rangeFromBounds({ key, range }: Replica, bounds: Bounds): KeyRange | undefined {
+  const [from, to] = [latin1FromBytes(bounds.from), latin1FromBytes(bounds.to)];
+  if (!from.startsWith(key)) return undefined;
+  if (to === "") return { from, to: range.to };
+  return to.startsWith(key) && from < to ? { from, to } : undefined;
+}
+
+export function isActiveActive({ mode }: Pick<Replica, "mode">): boolean {
+  return mode === etcd.replicaMode.activeActive;
+}
+
+export function isHome({ placement, self }: Replica): boolean {
+  return placement.home.id === self.id;
+}
+
+export function linkOf({ links }: Replica, peer: string): Link | undefined {
+  return links.find(({ id }) => id === peer);
+}
+
+/** A fenced copy is replaced from one peer alone. */
+export function mirrorSourceOf(replica: Replica): Link | undefined {
+  const { links, placement } = replica;
+  return linkOf(replica, placement.home.id) ?? links.find(({ hasCopy }) => hasCopy);
+}
+
+export function isNewerPlacement(one: Placement, other: Placement): boolean {
+  if (other.epoch === 0) return one.epoch > 0;
+  if (one.origin !== other.origin) return false;
+  return one.epoch === other.epoch ? one.lineage > other.lineage : one.epoch > other.epoch;
+}
+
+/** For messages and metrics: bytes other than printable ASCII are percent-encoded. */
+export function describePrefix({ key }: Pick<Replica, "key">): string {
+  return key.replaceAll(
+    /[^ !#$&-[\]-~]/g,
+    (unit) => `%${unit.charCodeAt(0).toString(16).padStart(2, "0")}`,
+  );
+}

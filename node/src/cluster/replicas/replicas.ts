@@ -1,0 +1,217 @@
+/** All replicated prefixes of a cluster: applies their commands, and saves and loads them. */
+import {
+  emptyBytes,
+  hexFromBytes,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { absent, winnerOf } from "#cluster/crdt";
+import {
+  ClusterError,
+  noteKey,
+  storedRules,
+  type Answer,
+  type CommittedValues,
+} from "#cluster/mvcc";
+import type { TableWrite } from "#ports";
+import { ChangeLog } from "./change-log.ts";
+import { commandWire, type Command, type KeyView } from "./commands.ts";
+import { configure, remove } from "./configure.ts";
+import { ConflictLog } from "./conflict-log.ts";
+import { renewActor, type Context, type Host } from "./context.ts";
+import { applyForwarded } from "./forwarded-writes.ts";
+import { capture, changeSet, increment, track } from "./local-writes.ts";
+import { mergeBatch } from "./merge-batch.ts";
+import { adopt, dropCopy, force, hasSpareCopy, release, settle } from "./promotion.ts";
+import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
+import { Routes } from "./routes.ts";
+import { tidy } from "./tidy.ts";
+
+const folder = "replicas/prefix/";
+const restoredName = "replicas/restored";
+
+/** Whoever restores a backup writes it: the backup's actor ids have been used further since. */
+export const replicasRestoredNote: TableWrite = {
+  key: noteKey(restoredName),
+  value: Uint8Array.of(1),
+};
+
+type Refusal = ClusterError | undefined;
+
+interface Addressed {
+  readonly replica: Replica;
+  readonly command: Command;
+}
+
+export class Replicas {
+  readonly log: ChangeLog;
+  readonly routes: Routes = new Routes();
+  /** Called while an entry is applied, with the prefix that it changed. */
+  onChange: (prefix: string) => void = () => undefined;
+  readonly #context: Context;
+  #isRestored = false;
+
+  constructor(host: Host, committed: CommittedValues) {
+    this.log = new ChangeLog(committed);
+    this.#context = {
+      ...host,
+      log: this.log,
+      routes: this.routes,
+      conflicts: new ConflictLog(host.store),
+      entry: etcd.internalRaftRequestWire.empty(),
+      changed: ({ key }) => this.onChange(key),
+    };
+  }
+
+  get isEmpty(): boolean {
+    return this.routes.all.length === 0;
+  }
+
+  /** After a restore, until an entry has given every prefix a new actor id. */
+  get isRestored(): boolean {
+    return this.#isRestored;
+  }
+
+  loaded(): void {
+    const { store } = this.#context;
+    for (const [, encoded] of store.scan(folder)) {
+      this.routes.add(createReplica(replicaWire.decode(encoded)));
+    }
+    this.#isRestored = store.get(restoredName) !== undefined;
+    this.log.loaded();
+  }
+
+  /** Before the notes are taken. The prefixes change with every write, so they are encoded late. */
+  takeWrites(): ReturnType<ChangeLog["takeWrites"]> {
+    const { store } = this.#context;
+    for (const [name] of store.scan(folder)) store.delete(name);
+    for (const replica of this.routes.all) {
+      store.set(folder + hexFromBytes(replica.prefix), replicaWire.encode(replica).slice());
+    }
+    return this.log.takeWrites();
+  }
+
+  /** Before each entry. Only one with an id can write keys, or seed an actor id. */
+  begin(entry: etcd.InternalRaftRequest): void {
+    this.#context.entry = entry;
+    if (!this.#isRestored || entry.id === 0n) return;
+    for (const replica of this.routes.all) renewActor(this.#context, replica);
+    this.#context.store.delete(restoredName);
+    this.#isRestored = false;
+  }
+
+  /** Logs what the open revision wrote to replicated prefixes. */
+  capture(): Work<void> {
+    return capture(this.#context);
+  }
+
+  /** @yields between batches of keys */
+  *apply(encoded: Uint8Array): Work<Result<Answer, ClusterError>> {
+    const result = yield* this.#apply(commandWire.decode(encoded, storedRules));
+    return result.kind === "ok" ? ok({ kind: "replica", value: result.value }) : result;
+  }
+
+  *#apply(command: Command): Work<Result<Uint8Array, ClusterError>> {
+    const context = this.#context;
+    const { peer, write } = command;
+    if (write !== undefined) return ok(yield* applyForwarded(context, { peer, write }));
+    if (command.increment !== undefined) return yield* increment(context, command.increment);
+    if (command.changeSet !== undefined) return changeSet(context, command.changeSet);
+    const error = yield* this.#administer(command);
+    const replica = this.routes.get(command.prefix);
+    if (replica !== undefined) yield* settle(context, replica);
+    this.onChange(latin1FromBytes(command.prefix));
+    return error === undefined ? ok(emptyBytes) : refused(error);
+  }
+
+  keysOf({ range }: Replica): number {
+    return this.#context.keyspace.versions.count(range);
+  }
+
+  /** A key of a passive copy, for its home to evaluate compares of local revisions. */
+  viewOf(key: Uint8Array): KeyView {
+    const name = latin1FromBytes(key);
+    const [newest] = this.recentOf(name, 1);
+    const winner = winnerOf(this.log.committedStateOf(name) ?? absent);
+    return {
+      key,
+      actor: winner?.actor ?? 0,
+      counter: winner?.counter ?? 0,
+      modRevision: Number(newest?.modRevision ?? 0n),
+      version: Number(newest?.version ?? 0n),
+    };
+  }
+
+  /** The last versions of a key that clients could read, newest first, deletions included. */
+  recentOf(key: string, count: number): readonly (etcd.KeyValue | undefined)[] {
+    const { versions } = this.#context.keyspace;
+    const recent = versions.history(key)?.recent({ revision: versions.revision, count }) ?? [];
+    return recent.map((version) => (version.isDeletion ? undefined : versions.read(version)));
+  }
+
+  /** Of the keys with a prefix, newest first. A sibling is listed until a write replaces it. */
+  conflictsOf(prefix: Uint8Array): readonly etcd.Conflict[] {
+    const start = latin1FromBytes(prefix);
+    return this.routes
+      .overlapping(rangeOfPrefix(start))
+      .flatMap((replica) => this.#context.conflicts.list(replica))
+      .filter(({ conflict, actor, counter }) => {
+        const key = latin1FromBytes(conflict.key);
+        if (!key.startsWith(start)) return false;
+        if (conflict.kind !== "sibling") return true;
+        const { entries } = this.log.committedStateOf(key) ?? absent;
+        return entries.some((entry) => entry.actor === actor && entry.counter === counter);
+      })
+      .map(({ conflict }) => conflict);
+  }
+
+  *#administer(command: Command): Work<Refusal> {
+    const context = this.#context;
+    if (command.configure !== undefined) return yield* configure(context, command.configure);
+    if (command.tidy !== undefined) {
+      yield* tidy(context, command.tidy);
+      return undefined;
+    }
+    const replica = this.routes.get(command.prefix);
+    if (replica === undefined) return new ClusterError("REPLICA_NOT_FOUND");
+    if (command.peer !== "") return yield* this.#fromPeer({ replica, command });
+    return yield* this.#fromOperator({ replica, command });
+  }
+
+  *#fromOperator({ replica, command }: Addressed): Work<Refusal> {
+    const context = this.#context;
+    if (command.remove !== undefined) return yield* remove(context, { replica, ...command.remove });
+    if (command.force !== undefined) return force(context, { replica, ...command.force });
+    if (command.prepare !== undefined) {
+      replica.isPreparing = command.prepare.isPreparing && !replica.isServing;
+      if (replica.isPreparing) yield* track(context, replica);
+    }
+    return undefined;
+  }
+
+  *#fromPeer({ replica, command }: Addressed): Work<Refusal> {
+    const context = this.#context;
+    const link = linkOf(replica, command.peer);
+    if (link === undefined) return new ClusterError("REPLICA_NOT_SHARED");
+    const { merge, acknowledge, linkState, adopt: placement } = command;
+    if (merge !== undefined) return yield* mergeBatch(context, { replica, link, command: merge });
+    if (command.release !== undefined) {
+      return yield* release(context, { replica, link, ...command.release });
+    }
+    if (placement !== undefined) yield* adopt(context, { replica, placement });
+    if (linkState !== undefined) Object.assign(link, linkState);
+    if (acknowledge !== undefined) {
+      // An evicted peer counts again once it has a new actor id.
+      link.isEvicted &&= acknowledge.actor === link.actor;
+      Object.assign(link, acknowledge, { heardAtMs: context.entry.proposedAtMs });
+    }
+    if (command.renew === replica.actor) renewActor(context, replica);
+    const isDropped = command.dropCopy > 0 && command.dropCopy === replica.placement.epoch;
+    if (isDropped && hasSpareCopy(replica)) yield* dropCopy(context, replica);
+    return undefined;
+  }
+}

@@ -1,0 +1,50 @@
+/** Looks into a client's request: its operations, its compares, and whether it can be forwarded. */
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+
+export type Request = Partial<etcd.InternalRaftRequest>;
+
+/** @yields the operations of both branches, at any depth */
+export function* operationsOf(txn: etcd.TxnRequest | undefined): Generator<etcd.RequestOp> {
+  if (txn === undefined) return;
+  for (const operation of [...txn.success, ...txn.failure]) {
+    yield operation;
+    yield* operationsOf(operation.requestTxn);
+  }
+}
+
+export function comparesOf(txn: etcd.TxnRequest | undefined): readonly etcd.Compare[] {
+  const nested = [...operationsOf(txn)].map(({ requestTxn }) => requestTxn);
+  return [txn, ...nested].flatMap((one) => one?.compare ?? []);
+}
+
+export function putsOf({
+  put,
+  txn,
+  bulkBatch,
+}: Request): readonly etcd.BulkBatch["puts"][number][] {
+  if (put !== undefined) return [put];
+  return bulkBatch?.puts ?? [...operationsOf(txn)].flatMap(({ requestPut }) => requestPut ?? []);
+}
+
+/** Whether it names a revision or a version. Against zero it only asks whether the key exists. */
+export function isRevisionCompare(compare: etcd.Compare): boolean {
+  const { mod, create, version } = etcd.compareTarget;
+  if (compare.target === mod) return compare.modRevision > 0n;
+  if (compare.target === create) return compare.createRevision > 0n;
+  return compare.target === version && compare.version > 0n;
+}
+
+/** Leases and the numbers of bulk clients belong to one cluster. */
+export function checkForwardable(request: Request): ClusterError | undefined {
+  if (request.bulkBatch !== undefined) {
+    return new ClusterError("REPLICA_NOT_HOME", "send bulk writes to the home cluster");
+  }
+  const isLeased =
+    putsOf(request).some(({ lease }) => lease !== 0n) ||
+    comparesOf(request.txn).some(
+      ({ target, lease }) => target === etcd.compareTarget.lease && lease !== 0n,
+    );
+  if (!isLeased) return undefined;
+  return new ClusterError("REPLICA_LEASE", "use the lease or lock at the prefix's home cluster");
+}

@@ -1,0 +1,147 @@
+/** Finds the replicated prefixes that a request touches, and where it must be served. */
+import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { integerFrom } from "#cluster/crdt";
+import { ClusterError, SortedEntries, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { describePrefix, isActiveActive, isHome, linkOf, type Replica } from "./replica.ts";
+import { putsOf, type Request } from "./requests.ts";
+
+export type Route =
+  | { readonly kind: "local" }
+  | {
+      readonly kind: "forward";
+      readonly home: Replica["self"];
+      /** Whether the keys have no local copy, so that revisions are the home's. */
+      readonly isRemote: boolean;
+    };
+
+const local = ok<Route>({ kind: "local" });
+
+export class Routes {
+  /** No prefix starts with another. */
+  readonly #sorted = new SortedEntries<Replica>();
+  #all: readonly Replica[] = [];
+
+  /** In the order of their prefixes. */
+  get all(): readonly Replica[] {
+    return this.#all;
+  }
+
+  add(replica: Replica): void {
+    this.#sorted.insert(replica);
+    this.#all = [...this.#sorted.within({ from: "" })];
+  }
+
+  remove(replica: Replica): void {
+    this.#sorted.remove(replica.key);
+    this.#all = this.#all.filter((one) => one !== replica);
+  }
+
+  get(prefix: Uint8Array): Replica | undefined {
+    return this.#sorted.find(latin1FromBytes(prefix));
+  }
+
+  holderOf(key: string): Replica | undefined {
+    const replica = this.#sorted.atOrBefore(key);
+    return replica !== undefined && key.startsWith(replica.key) ? replica : undefined;
+  }
+
+  overlapping(range: KeyRange): readonly Replica[] {
+    const holder = this.holderOf(range.from);
+    if (holder !== undefined && range.to <= holder.range.to) return [holder];
+    const inside = [...this.#sorted.within(range)];
+    return holder === undefined || holder === inside[0] ? inside : [holder, ...inside];
+  }
+
+  /** A read is local unless the prefix is remote. */
+  routeOf(request: Request, access: "read" | "write"): Result<Route, ClusterError> {
+    if (this.#all.length === 0) return local;
+    const ranges = [...touchedKeys(request)];
+    const isElsewhere = (one: Replica): boolean =>
+      !isActiveActive(one) && !one.isServing && (access === "write" || isRemote(one));
+    const first = this.#first(ranges, isElsewhere);
+    if (first === undefined) return local;
+    const { home } = first.placement;
+    if (isHome(first)) return refused(new ClusterError("REPLICA_MOVING"));
+    const isTogether = ranges.every((range) => {
+      const holder = this.#containing(range);
+      return holder?.placement.home.id === home.id && holder.mode === first.mode;
+    });
+    if (isTogether) return ok({ kind: "forward", home, isRemote: isRemote(first) });
+    const detail =
+      `${describePrefix(first)} is served by ${home.name}, other keys of the request are not; ` +
+      "send one request for each";
+    return refused(new ClusterError("REPLICA_SPANS_HOMES", detail));
+  }
+
+  /** Refuses a request that this cluster cannot serve from its own keys. */
+  checkLocal(request: Request, access: "read" | "write"): ClusterError | undefined {
+    const route = this.routeOf(request, access);
+    if (route.kind === "refused") return route.error;
+    if (route.value.kind === "forward") {
+      return new ClusterError("REPLICA_NOT_HOME", `send this request to ${route.value.home.name}`);
+    }
+    if (access === "read" || this.#all.length === 0) return undefined;
+    for (const put of putsOf(request)) {
+      const replica = this.holderOf(latin1FromBytes(put.key));
+      const error = replica && isActiveActive(replica) ? checkPut(replica, put) : undefined;
+      if (error !== undefined) return error;
+    }
+    return undefined;
+  }
+
+  /** Whether a cross-cluster transaction may lock the keys: only their home orders all writes. */
+  isLockable(txn: etcd.TxnRequest): boolean {
+    return this.#first([...touchedKeys({ txn })], ({ isServing }) => !isServing) === undefined;
+  }
+
+  /** The prefixes of a peer's request: each must be shared with it, and served here. */
+  servedTo(peer: string, request: Request): Result<readonly Replica[], ClusterError> {
+    const replicas = new Set<Replica>();
+    for (const range of touchedKeys(request)) {
+      const replica = this.#containing(range);
+      if (replica === undefined || linkOf(replica, peer) === undefined) {
+        return refused(new ClusterError("REPLICA_NOT_SHARED"));
+      }
+      if (!replica.isServing) return refused(new ClusterError("REPLICA_MOVING"));
+      replicas.add(replica);
+    }
+    return replicas.size > 0 ? ok([...replicas]) : refused(new ClusterError("REPLICA_NOT_SHARED"));
+  }
+
+  #first(ranges: readonly KeyRange[], isFound: (one: Replica) => boolean): Replica | undefined {
+    for (const range of ranges) {
+      const found = this.overlapping(range).find(isFound);
+      if (found !== undefined) return found;
+    }
+    return undefined;
+  }
+
+  #containing({ from, to }: KeyRange): Replica | undefined {
+    const holder = this.holderOf(from);
+    return holder !== undefined && to <= holder.range.to ? holder : undefined;
+  }
+}
+
+function isRemote({ mode }: Replica): boolean {
+  return mode === etcd.replicaMode.remote;
+}
+
+function checkPut(
+  replica: Replica,
+  put: Pick<etcd.PutRequest, "value" | "lease">,
+): ClusterError | undefined {
+  if (put.lease !== 0n) {
+    const detail = `${describePrefix(replica)} is active-active; use a key that has one home`;
+    return new ClusterError("REPLICA_LEASE", detail);
+  }
+  if (replica.type === etcd.replicaType.set) {
+    const detail = `${describePrefix(replica)} holds sets; use data set add or data set remove`;
+    return new ClusterError("REPLICA_TYPE_WRONG", detail);
+  }
+  if (replica.type !== etcd.replicaType.counter) return undefined;
+  const count = integerFrom(put.value);
+  if (count !== undefined && BigInt.asIntN(64, count) === count) return undefined;
+  const detail = `${describePrefix(replica)} holds counters; use data incr, or put an integer`;
+  return new ClusterError("REPLICA_VALUE_INVALID", detail);
+}

@@ -1,0 +1,141 @@
+/** What the replication drivers share: the member, the ports, and ways to wait and to propose. */
+import { ChainError, type Work } from "@pyralog/chain/base";
+import { CodecError, type etcd } from "@pyralog/chain/codec";
+import type { ClusterBackend } from "#cluster/machine";
+import { ClusterError, clusterErrorCodes, type Outcome } from "#cluster/mvcc";
+import { commandWire, type Command, type Replicas } from "#cluster/replicas";
+import {
+  LinkError,
+  type Clock,
+  type ClusterNetwork,
+  type Entropy,
+  type Log,
+  type Timers,
+} from "#ports";
+
+export interface ReplicatorParts {
+  readonly member: Pick<
+    ClusterBackend,
+    "machine" | "propose" | "readBarrier" | "status" | "header"
+  >;
+  /** It exists only once the cluster has an identity. */
+  readonly network: Promise<ClusterNetwork>;
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly entropy: Entropy;
+  readonly log: Log;
+  /** A mistake of ours. */
+  readonly failed: (error: unknown) => void;
+  /** Lower than in production, so that a test soon needs repairs. */
+  readonly logRevisionsMax?: number | undefined;
+}
+
+const stepsPerTurn = 128;
+
+export class Parts {
+  readonly given: ReplicatorParts;
+  readonly member: ReplicatorParts["member"];
+  isClosed = false;
+  readonly #waiting = new Map<string, (() => void)[]>();
+
+  constructor(given: ReplicatorParts) {
+    this.given = given;
+    this.member = given.member;
+  }
+
+  get replicas(): Replicas {
+    return this.member.machine.replicas;
+  }
+
+  get isLeader(): boolean {
+    return this.member.status().leader === this.member.header().memberId;
+  }
+
+  get wallMs(): number {
+    return Number(this.given.clock.now() / 1_000_000n);
+  }
+
+  get monotonicMs(): number {
+    return this.given.clock.monotonicMs();
+  }
+
+  /** Resolves when the prefix changes, and with the next tick at the latest. */
+  changed(prefix: string): Promise<void> {
+    return new Promise((resolve) => {
+      const waiting = this.#waiting.get(prefix);
+      if (waiting === undefined) this.#waiting.set(prefix, [resolve]);
+      else waiting.push(resolve);
+    });
+  }
+
+  wake(prefix: string): void {
+    const waiting = this.#waiting.get(prefix);
+    if (waiting === undefined) return;
+    this.#waiting.delete(prefix);
+    for (const resolve of waiting) resolve();
+  }
+
+  wakeAll(): void {
+    for (const prefix of this.#waiting.keys()) this.wake(prefix);
+  }
+
+  sleep(delayMs: number): Promise<void> {
+    return new Promise((resolve) => void this.given.timers.after(delayMs, resolve));
+  }
+
+  /** Resolves with undefined if the work takes longer. */
+  within<Value>(delayMs: number, work: Promise<Value>): Promise<Value | undefined> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.given.timers.after(Math.max(0, delayMs), () => resolve(undefined));
+      work.finally(cancel).then(resolve, reject);
+    });
+  }
+
+  /** Runs long work in slices. `check` throws if it must not go on after a pause. */
+  async inSlices<Value>(work: Work<Value>, check?: () => void): Promise<Value> {
+    for (let steps = 1; ; steps++) {
+      const step = work.next();
+      if (step.done === true) return step.value;
+      if (steps % stepsPerTurn > 0) continue;
+      await this.given.timers.pause();
+      check?.();
+    }
+  }
+
+  /** @throws ClusterError */
+  async command(command: Partial<Command>, header?: etcd.RequestHeader): Promise<Outcome> {
+    const replicaCommand = commandWire.encode({ ...commandWire.empty(), ...command });
+    const answer = await this.member.propose({ replicaCommand, header, proposedAtMs: this.wallMs });
+    if (answer.kind === "refused") throw answer.error;
+    return answer.value;
+  }
+
+  /** A positive safe integer. */
+  random(): number {
+    return this.given.entropy.bytes(6).reduce((sum, byte) => 256 * sum + byte, 1);
+  }
+
+  /** Runs a task that nobody waits for. Links and peers may fail; anything else is a mistake. */
+  spawn(task: Promise<unknown>): void {
+    task.catch((error: unknown) => {
+      if (!isExpected(error) && !this.isClosed) this.given.failed(error);
+    });
+  }
+}
+
+export function isExpected(error: unknown): error is ChainError {
+  return [LinkError, ClusterError, CodecError].some((kind) => error instanceof kind);
+}
+
+/** A peer's refusal as this cluster's own. */
+export function errorFrom(refusal: {
+  readonly code: string;
+  readonly detail: string;
+}): ClusterError {
+  const code = clusterErrorCodes().find((one) => one === refusal.code) ?? "REPLICA_PEER_INVALID";
+  return new ClusterError(code, refusal.detail.slice(0, 1024));
+}
+
+export function hasCode(error: unknown, codes: readonly string[]): boolean {
+  return error instanceof ChainError && codes.includes(error.code);
+}

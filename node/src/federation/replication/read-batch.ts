@@ -1,0 +1,91 @@
+/** Reads the next transactions that a subscriber lacks out of the change log. */
+import type { Work } from "@pyralog/chain/base";
+import { covers } from "#cluster/crdt";
+import { isInside, keysPerStep, type Version } from "#cluster/mvcc";
+import {
+  batchWire,
+  replicaLimits,
+  type Batch,
+  type Change,
+  type ChangeLog,
+  type LoggedChange,
+  type Replica,
+} from "#cluster/replicas";
+import type { About } from "./messages.ts";
+
+/** After all changes up to `position`, and after the first `passed` ones of the next. */
+export interface Place {
+  readonly position: number;
+  readonly passed: number;
+}
+
+interface Reading {
+  readonly log: ChangeLog;
+  readonly replica: Replica;
+  readonly from: Place;
+  readonly peer: About;
+}
+
+interface OpenTransaction {
+  actor: number;
+  counter: number;
+  time: number;
+  readonly position: number;
+  readonly changes: Change[];
+}
+
+/** What a change costs in a batch besides its key and state. */
+export const changeOverheadBytes = 32;
+
+/**
+ * The log must not be cut between the steps.
+ * @yields between batches of changes
+ */
+export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; readonly to: Place }> {
+  const { log, replica, from } = reading;
+  const transactions: OpenTransaction[] = [];
+  const cut = (to: Place): { batch: Batch; to: Place } => ({
+    batch: { ...batchWire.empty(), transactions, cursor: to.position },
+    to,
+  });
+  let [bytes, count] = [0, 0];
+  for (const version of log.after(Math.max(from.position, log.trimmed))) {
+    const { main, sub } = version;
+    if (sub === 0 && bytes >= replicaLimits.batchBytes)
+      return cut({ position: main - 1, passed: 0 });
+    if (bytes >= replicaLimits.batchBytes + replicaLimits.transactionBytesMax) {
+      const open = transactions.at(-1);
+      // Its dot comes with its last part.
+      if (open?.position === main) [open.actor, open.counter] = [0, 0];
+      return cut({ position: main - 1, passed: sub });
+    }
+    const change = changeFor(reading, version);
+    if (change !== undefined) bytes += add(transactions, change);
+    if (++count % keysPerStep === 0) yield;
+  }
+  const { batch, to } = cut({ position: log.position, passed: 0 });
+  return { batch: { ...batch, seen: replica.seen, isComplete: true }, to };
+}
+
+/** Undefined for a change of another prefix, and for one that the peer has. */
+function changeFor(
+  { log, replica, from, peer }: Reading,
+  version: Version,
+): LoggedChange | undefined {
+  const isPassed = version.main === from.position + 1 && version.sub < from.passed;
+  if (isPassed || !isInside(replica.range, version.history.key)) return undefined;
+  const change = log.read(version);
+  const isSeen = change.counter > 0 && covers(peer.seen, change);
+  return isSeen || change.source === peer.actor ? undefined : change;
+}
+
+/** Returns the change's size. */
+function add(transactions: OpenTransaction[], change: LoggedChange): number {
+  const { actor, counter, time, position, key, state } = change;
+  const open = transactions.at(-1);
+  if (open?.position === position) {
+    open.changes.push({ key, state });
+    open.time = Math.max(open.time, time);
+  } else transactions.push({ actor, counter, time, position, changes: [{ key, state }] });
+  return key.length + state.length + changeOverheadBytes;
+}

@@ -1,0 +1,180 @@
+/** One member's replication: routes its clients' requests, and runs the links to other clusters. */
+import { assert, ok, refused, type Result } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError, type Outcome } from "#cluster/mvcc";
+import { planTidy, type Command, type Link } from "#cluster/replicas";
+import { LinkError } from "#ports";
+import { Administration } from "./administration.ts";
+import { Calls } from "./calls.ts";
+import { Forwarder, withHeader, type Forwarding } from "./forwarder.ts";
+import { Binding } from "./handshake.ts";
+import { linkLimits } from "./limits.ts";
+import { hasCode, isExpected, Parts, type ReplicatorParts } from "./parts.ts";
+import { RemoteWatcher } from "./remote-watcher.ts";
+import { servePeer } from "./serve-peer.ts";
+import { subscribe } from "./subscriber.ts";
+
+type Request = Partial<etcd.InternalRaftRequest>;
+
+/** Refusals after which the request has had no effect, and may succeed a moment later. */
+const rerouted = ["REPLICA_MOVING", "REPLICA_UNREACHABLE", "KEY_HELD", "CHAIN_BEHIND"];
+
+export class Replicator {
+  readonly admin: Administration;
+  readonly #parts: Parts;
+  readonly #calls: Calls;
+  readonly #forwarder: Forwarder;
+  readonly #subscribed = new Set<Link>();
+  #leadingSinceMs: number | undefined;
+  #tidiedAtMs = 0;
+  #cancelTick: () => void = () => undefined;
+
+  constructor(given: ReplicatorParts) {
+    const parts = new Parts(given);
+    this.#parts = parts;
+    this.#calls = new Calls(parts);
+    this.#forwarder = new Forwarder(parts, this.#calls);
+    this.admin = new Administration(parts, this.#calls);
+    parts.spawn(
+      given.network.then((network) =>
+        network.accept((stream) => parts.spawn(servePeer(parts, stream))),
+      ),
+    );
+    this.#tick();
+  }
+
+  close(): void {
+    this.#parts.isClosed = true;
+    this.#cancelTick();
+    this.#calls.close();
+    this.#parts.wakeAll();
+  }
+
+  /** Takes a client's request to this cluster's log, or to the home of its keys. */
+  propose(request: Request): Promise<Result<Outcome, ClusterError>> {
+    const { member, replicas } = this.#parts;
+    if (replicas.isEmpty) return member.propose(request);
+    return this.#write(request).then(ok, (error: unknown) => refused(asClusterError(error)));
+  }
+
+  /** Whether `read` and `watch` are to be used for these keys. */
+  isRemote(request: Request): boolean {
+    return this.#parts.replicas.routes.checkLocal(request, "read") !== undefined;
+  }
+
+  /**
+   * The encoded response of the home; undefined if the keys are served here after all. The caller
+   * has checked the user's permissions. @throws ClusterError
+   */
+  read(
+    request: Pick<Request, "range" | "txn">,
+    headerAt: (revision: number) => etcd.ResponseHeader,
+  ): Promise<Uint8Array | undefined> {
+    return this.#routed({ request, access: "read" }, async (forwarding) => {
+      if (forwarding === undefined) return undefined;
+      const { response, revision } = await this.#forwarder.read(forwarding);
+      return withHeader(response, headerAt(revision));
+    });
+  }
+
+  /** The caller has checked the user's permissions. @throws ClusterError */
+  async watch(request: etcd.WatchCreateRequest, wake: () => void): Promise<RemoteWatcher> {
+    const { key, rangeEnd } = request;
+    const range = { ...etcd.rangeRequestWire.empty(), key, rangeEnd };
+    const watcher = new RemoteWatcher({ parts: this.#parts, calls: this.#calls, request, wake });
+    await this.#routed({ request: { range }, access: "read" }, () => watcher.open());
+    return watcher;
+  }
+
+  /** Changes a counter or a set, as the user that the header names. @throws ClusterError */
+  async update(
+    change: Partial<Pick<Command, "increment" | "changeSet">>,
+    header?: etcd.RequestHeader,
+  ): Promise<{ readonly value: Uint8Array; readonly revision: number }> {
+    const outcome = await this.#parts.command(change, header);
+    assert(outcome.kind === "replica", "a command is answered as one");
+    return outcome;
+  }
+
+  #write(request: Request): Promise<Outcome> {
+    const { member } = this.#parts;
+    return this.#routed({ request, access: "write" }, async (forwarding) => {
+      if (forwarding !== undefined) {
+        const { auth, leases } = member.machine;
+        const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
+        // The log would see a permission that was revoked at another member a moment ago.
+        if (auth.isEnabled) await member.readBarrier();
+        const error = member.machine.auth.check(whole, (id) => leases.keysOf(id));
+        if (error !== undefined) throw error;
+        return this.#forwarder.write(forwarding);
+      }
+      const answer = await member.propose({ ...request, proposedAtMs: this.#parts.wallMs });
+      if (answer.kind === "ok") return answer.value;
+      throw answer.error.code === "REPLICA_NOT_HOME"
+        ? new ClusterError("REPLICA_MOVING")
+        : answer.error;
+    });
+  }
+
+  /** Tries again, by the newest route, while the home moves, is away or holds a lock. */
+  async #routed<Value>(
+    { request, access }: { readonly request: Request; readonly access: "read" | "write" },
+    attempt: (forwarding: Forwarding | undefined) => Promise<Value>,
+  ): Promise<Value> {
+    const endMs = this.#parts.monotonicMs + linkLimits.forwardMsMax;
+    // The last attempt needs time to get an answer.
+    const lastMs = endMs - linkLimits.forwardMsMax / 2;
+    for (;;) {
+      try {
+        const route = this.#parts.replicas.routes.routeOf(request, access);
+        if (route.kind === "refused") throw route.error;
+        const { value } = route;
+        return await attempt(value.kind === "local" ? undefined : { request, route: value, endMs });
+      } catch (error) {
+        const refusal = asClusterError(error);
+        if (!hasCode(refusal, rerouted) || this.#parts.monotonicMs >= lastMs) throw refusal;
+      }
+      await this.#parts.sleep(linkLimits.retryMs);
+    }
+  }
+
+  #tick(): void {
+    const parts = this.#parts;
+    // A snapshot from the leader replaces the machine.
+    parts.replicas.onChange = (prefix) => parts.wake(prefix);
+    parts.wakeAll();
+    if (parts.replicas.isEmpty || !parts.isLeader) this.#leadingSinceMs = undefined;
+    else this.#lead();
+    this.#cancelTick = parts.given.timers.after(linkLimits.tickMs, () => this.#tick());
+  }
+
+  #lead(): void {
+    const parts = this.#parts;
+    const { replicas, monotonicMs } = parts;
+    this.#leadingSinceMs ??= monotonicMs;
+    for (const { prefix, links } of replicas.isRestored ? [] : replicas.routes.all) {
+      for (const link of links.filter((one) => !this.#subscribed.has(one))) {
+        this.#subscribed.add(link);
+        const binding = new Binding(parts, { prefix, peer: link.id });
+        parts.spawn(subscribe(parts, binding).finally(() => this.#subscribed.delete(link)));
+      }
+    }
+    if (monotonicMs - this.#tidiedAtMs < linkLimits.tidyMs) return;
+    this.#tidiedAtMs = monotonicMs;
+    const { logRevisionsMax } = parts.given;
+    const leadingMs = monotonicMs - this.#leadingSinceMs;
+    const tidy = planTidy(replicas, { nowMs: parts.wallMs, leadingMs, logRevisionsMax });
+    // After a restore any entry gives the prefixes their new actor ids.
+    if (tidy === undefined && !replicas.isRestored) return;
+    parts.spawn(parts.command({ tidy: tidy ?? { trim: 0, evictions: [] } }));
+  }
+}
+
+/** @throws what is neither a refusal nor the fault of a link or a peer */
+function asClusterError(error: unknown): ClusterError {
+  if (error instanceof ClusterError) return error;
+  if (!isExpected(error)) throw error;
+  return new ClusterError(
+    error instanceof LinkError ? "REPLICA_UNREACHABLE" : "REPLICA_PEER_INVALID",
+  );
+}

@@ -1,0 +1,205 @@
+/** Answers a stream that another cluster opened. It reaches only the prefixes shared with it. */
+import { assert, emptyBytes, type Result } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import {
+  checkDeleteRangeRequest,
+  checkPutRequest,
+  checkRangeRequest,
+  checkRequestBytes,
+  checkTxnRequest,
+  checkWatchRequest,
+  ClusterError,
+  isReadOnly,
+} from "#cluster/mvcc";
+import {
+  checkForwardable,
+  forwardedResultWire,
+  linkOf,
+  operationsOf,
+  replicaLimits,
+  type ForwardedWrite,
+  type Replica,
+} from "#cluster/replicas";
+import type { ClusterStream } from "#ports";
+import { aboutOf, Binding } from "./handshake.ts";
+import { linkLimits } from "./limits.ts";
+import { aboutWire, replyWire, requestWire, type Call, type Reply } from "./messages.ts";
+import type { Parts } from "./parts.ts";
+import { publish } from "./publisher.ts";
+
+/** A client's request may be nested as deeply as the default allows; the log allows 128. */
+const requestRules = { depthMax: 112 };
+const watchBatchBytes = 1024 * 1024;
+
+export async function servePeer(parts: Parts, stream: ClusterStream): Promise<void> {
+  try {
+    const first = await parts.within(linkLimits.answerMsMax, stream.receive());
+    if (first === undefined) return;
+    const { report } = requestWire.decode(first, requestRules);
+    if (report === undefined) await serveCalls(parts, { stream, first });
+    else await publish(parts, { stream, report });
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    await stream.send(replyWire.encode(refusalOf(error)));
+  } finally {
+    stream.close();
+  }
+}
+
+function refusalOf({ code, detail }: ClusterError): Reply {
+  return { ...replyWire.empty(), code, detail };
+}
+
+async function serveCalls(
+  parts: Parts,
+  { stream, first }: { readonly stream: ClusterStream; readonly first: Uint8Array },
+): Promise<void> {
+  const peer = stream.cluster;
+  let [inFlight, sent] = [0, Promise.resolve()];
+  const serve = async (call: Call): Promise<void> => {
+    let reply: Reply;
+    try {
+      if (++inFlight > linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
+      reply = { ...replyWire.empty(), value: await answer(parts, { peer, call }) };
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      reply = refusalOf(error);
+    }
+    inFlight--;
+    await (sent = stream.send(replyWire.encode({ ...reply, number: call.number })));
+  };
+  for (let frame: Uint8Array | undefined = first; frame; frame = await stream.receive()) {
+    const { call } = requestWire.decode(frame, requestRules);
+    if (call === undefined || parts.isClosed) return;
+    const isPeer = parts.replicas.routes.all.some((replica) => linkOf(replica, peer) !== undefined);
+    // A stranger gets one answer. A peer that does not read its answers is not read either.
+    if (!isPeer) return serve(call);
+    parts.spawn(serve(call));
+    await sent;
+  }
+}
+
+interface Asked {
+  readonly peer: string;
+  readonly call: Call;
+}
+
+async function answer(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
+  const { write, release, watch, describe } = call;
+  if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
+  if (write !== undefined) return applyWrite(parts, { peer, write });
+  if (watch !== undefined) return pollWatch(parts, { peer, watch });
+  if (call.range !== undefined || call.txn !== undefined) return read(parts, { peer, call });
+  await parts.member.readBarrier();
+  const { replica, address } = new Binding(parts, { prefix: release?.prefix ?? describe, peer });
+  if (release !== undefined) await parts.command({ ...address, release });
+  return aboutWire.encode(aboutOf(replica));
+}
+
+async function applyWrite(
+  parts: Parts,
+  { peer, write }: { readonly peer: string; readonly write: ForwardedWrite },
+): Promise<Uint8Array> {
+  refuse(checkWrite(write));
+  const isShared = (): boolean => parts.replicas.routes.all.some((one) => linkOf(one, peer));
+  if (!isShared()) await parts.member.readBarrier();
+  if (!isShared()) throw new ClusterError("REPLICA_NOT_SHARED");
+  const outcome = await parts.command({ peer, write });
+  assert(outcome.kind === "replica", "a command is answered as one");
+  return outcome.value;
+}
+
+/** As the data API checks a client's. */
+function checkWrite({ put, deleteRange, txn }: ForwardedWrite): ClusterError | undefined {
+  if ([put, deleteRange, txn].filter((one) => one !== undefined).length !== 1) {
+    return new ClusterError("OPERATION_AMBIGUOUS");
+  }
+  const operation = { requestPut: put, requestDeleteRange: deleteRange, requestTxn: txn };
+  const { length } = etcd.requestOpWire.encode({ ...operation, requestRange: undefined });
+  return (
+    checkRequestBytes(length) ??
+    (put && checkPutRequest(put)) ??
+    (deleteRange && checkDeleteRangeRequest(deleteRange)) ??
+    (txn && checkTxnRequest(txn)) ??
+    checkForwardable({ put, txn })
+  );
+}
+
+async function read(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
+  const { range } = call;
+  const txn = range === undefined ? call.txn : undefined;
+  refuse((range && checkRangeRequest(range)) ?? (txn && checkTxnRequest(txn)));
+  if (txn !== undefined && !isReadOnly(txn)) throw new ClusterError("OPERATION_AMBIGUOUS");
+  await parts.member.readBarrier({ range, txn });
+  const { reads, revision, replicas } = parts.member.machine;
+  const floor = floorOf(replicas.routes.servedTo(peer, { range, txn }));
+  const ranges = [range, ...[...operationsOf(txn)].map(({ requestRange }) => requestRange)];
+  if (ranges.some((one) => one !== undefined && one.revision > 0n && one.revision <= floor)) {
+    throw new ClusterError("REVISION_COMPACTED");
+  }
+  const work =
+    range === undefined ? txn && reads.txn(txn, undefined) : reads.range(range, undefined);
+  const response = work === undefined ? emptyBytes : await parts.inSlices(work);
+  if (response.length > replicaLimits.forwardedBytesMax) {
+    throw new ClusterError("REPLICA_RESPONSE_LOST", "read with a limit");
+  }
+  return forwardedResultWire.encode({ ...forwardedResultWire.empty(), response, revision });
+}
+
+/** Revisions up to it may be those of an earlier home. @throws ClusterError */
+function floorOf(served: Result<readonly Replica[], ClusterError>): number {
+  if (served.kind === "refused") throw served.error;
+  return Math.max(...served.value.map(({ revisionFloor }) => revisionFloor));
+}
+
+/** A remote watch is a series of polls, so the home keeps nothing for a watcher that is slow. */
+async function pollWatch(
+  parts: Parts,
+  { peer, watch }: { readonly peer: string; readonly watch: etcd.WatchCreateRequest },
+): Promise<Uint8Array> {
+  refuse(checkWatchRequest(watch));
+  if (watch.startRevision <= 0n) await parts.member.readBarrier();
+  const { machine } = parts.member;
+  const range = { ...etcd.rangeRequestWire.empty(), key: watch.key, rangeEnd: watch.rangeEnd };
+  const served = (): number => floorOf(parts.replicas.routes.servedTo(peer, { range }));
+  const floor = served();
+  if (watch.startRevision <= 0n) return watchResponse({ revision: machine.revision });
+  if (watch.startRevision <= floor) return watchResponse({ compactRevision: floor + 1 });
+  let wake: (() => void) | undefined;
+  const watcher = machine.watch(watch, () => wake?.());
+  try {
+    let batch = watcher.take(watchBatchBytes);
+    if (batch === undefined) {
+      const woken = new Promise<void>((resolve) => {
+        wake = resolve;
+      });
+      await parts.within(linkLimits.watchPollMs, woken);
+      served();
+      batch = watcher.take(watchBatchBytes);
+    }
+    return watchResponse(batch ?? { revision: watcher.progress() });
+  } finally {
+    watcher.cancel();
+  }
+}
+
+function watchResponse(batch: {
+  readonly revision?: number;
+  readonly compactRevision?: number;
+  readonly events?: readonly etcd.Event[];
+}): Uint8Array {
+  const { revision = 0, compactRevision = 0, events = [] } = batch;
+  const encoded = etcd.watchResponseWire.encode({
+    ...etcd.watchResponseWire.empty(),
+    header: { ...etcd.responseHeaderWire.empty(), revision: BigInt(revision) },
+    compactRevision: BigInt(compactRevision),
+    events,
+  });
+  // One revision with more than a frame of events: the client must read the keys instead.
+  const isLarge = encoded.length > replicaLimits.forwardedBytesMax;
+  return isLarge ? watchResponse({ compactRevision: revision + 1 }) : encoded;
+}
+
+function refuse(error: ClusterError | undefined): void {
+  if (error !== undefined) throw error;
+}
