@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { defineCommitments } from "./commitments.ts";
 import { run } from "./run.ts";
 
 const rollupHelp = `
@@ -37,6 +38,7 @@ export function defineRollup(rollup: Command): void {
     .command("rebuild")
     .description("restore the account tree from chain data alone, and check its root")
     .action(run(({ commands, context }) => commands.rebuildRollup(context)));
+  defineCommitments(rollup);
 }
 
 function definePayments(rollup: Command): void {

@@ -5,6 +5,12 @@ import type * as CommandsModule from "#commands";
 /** The command's own options, by their names in camel case. */
 export type OwnOptions = Readonly<Record<string, string | boolean | readonly string[] | undefined>>;
 
+/** Options whose value may be 64 hexadecimal digits. */
+interface Hashes {
+  readonly beacon?: string;
+  readonly root?: string;
+}
+
 interface Call {
   readonly commands: typeof CommandsModule;
   readonly context: CommandsModule.Context;
@@ -21,11 +27,11 @@ export function run(
     const command = values.at(-1);
     if (!(command instanceof Command)) return;
     const commands = await import("#commands");
-    const options = command.optsWithGlobals<CommandsModule.GlobalOptions & { beacon?: string }>();
+    const options = command.optsWithGlobals<CommandsModule.GlobalOptions & Hashes>();
     const { args } = command;
     process.exitCode = await commands.carryOut(options, async (context) => {
-      const { memo: _, beacon = "", ...others } = options;
-      await commands.refuseSecrets(context, { texts: [beacon], place: "hash" });
+      const { memo: _, beacon = "", root = "", ...others } = options;
+      await commands.refuseSecrets(context, { texts: [beacon, root], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
       await act({ commands, context, args, own: command.opts() });

@@ -40,6 +40,7 @@ const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["DEVELOPMENT_TAU", exitCodes.proofFailed],
   ["TRANSCRIPT_INVALID", exitCodes.proofFailed],
   ["RECEIPT_FALSE", exitCodes.proofFailed],
+  ["RECORD_PROOF_FALSE", exitCodes.proofFailed],
 ]);
 
 /** Cosmos' code of insufficient funds, in its own codespace. */

@@ -68,12 +68,16 @@ export {
   withdrawShielded,
 } from "./shield/verbs.ts";
 export {
+  commitRecords,
   depositToRollup,
   exitRollup,
+  listCommitments,
+  proveRecord,
   rebuildRollup,
   sendInRollup,
   showRollupBalance,
   showRollupStatus,
+  verifyRecord,
   withdrawFromRollup,
 } from "./rollup/verbs.ts";
 export type { DataPlace } from "./data/on-node.ts";

@@ -33,6 +33,7 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       const { openRollup } = await import("./rollup.ts");
       return openRollup(account, { ...options, rpc });
     },
+    verifyRecord: async (proof) => (await import("./commitments.ts")).verify(contextOf(rpc), proof),
     async shielded(account, options) {
       assertAccount(account);
       // The notes' hash function takes longer to load than a public payment takes in all.

@@ -1,4 +1,5 @@
 /** The rollup's types of `pyralog-network/client`. Amounts are in apyr. */
+import type { Commitment, CommitRequest, ProveRequest, RecordProof } from "./commitment-types.ts";
 
 export interface RollupOptions {
   /** The sequencer's RPC URL. Defaults to the node's. */
@@ -61,6 +62,10 @@ export interface RollupAccount {
   ): Promise<RollupReceipt>;
   /** Pays this account's public address. */
   withdraw(amount: bigint, options?: RollupWait): Promise<RollupReceipt>;
+  /** Publishes the Merkle root of a cluster's records under a prefix, read at one revision. */
+  commit(request: CommitRequest, options?: RollupWait): Promise<RollupReceipt & Commitment>;
+  /** Proves a record that this account has committed to. It does not contact the cluster. */
+  prove(request: ProveRequest): Promise<RecordProof>;
   /** What became of a payment or withdrawal. */
   operation(hash: string): Promise<RollupOperation>;
   status(): Promise<RollupStatus>;

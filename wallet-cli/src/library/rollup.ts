@@ -8,6 +8,7 @@ import { hashFromText, refuseLostRecipient, refuseSecrets, type Context } from "
 import * as steps from "#commands/rollup";
 import { Account } from "./account.ts";
 import { assertAmount, pyr } from "./amounts.ts";
+import { commit, prove } from "./commitments.ts";
 import { contextOf, partyOf } from "./context.ts";
 import type { RollupAccount, RollupOptions, RollupReceipt, RollupStatus } from "./rollup-types.ts";
 import { publicKeyOf } from "./transact.ts";
@@ -48,6 +49,19 @@ export async function openRollup(
       assertPositive(amount);
       return send(contextFor(wait), { kind: "withdrawal", amount });
     },
+    async commit(request, { wait } = {}) {
+      const context = contextFor(wait);
+      const { sent, commitment } = await commit(context, {
+        person: await personIn(context),
+        request,
+      });
+      return { ...receiptOf(sent), ...commitment };
+    },
+    prove: (request) =>
+      prove(contextFor(), {
+        ...request,
+        owner: contextFor().spelled(address, chain.prefix).address,
+      }),
     async operation(hash) {
       await refuseSecrets(contextFor(), { texts: [hash], place: "hash" });
       return steps.operationStatus(contextFor(), hashFromText(hash));

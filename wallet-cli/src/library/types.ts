@@ -1,7 +1,9 @@
 /** The types of `pyralog-network/client`. */
 import type { Account } from "./account.ts";
+import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
 import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
 
+export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
 export interface Payment {
@@ -65,6 +67,8 @@ export interface Client {
   waitAcross(hash: string): Promise<AcrossOutcome>;
   /** Opens an account's place in the rollup: the same that `pyralog rollup` sees. */
   rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
+  /** Checks a record's proof against the chain alone. A false one is `RECORD_PROOF_FALSE`. */
+  verifyRecord(proof: RecordProof): Promise<VerifiedRecord>;
   /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
   shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
 }

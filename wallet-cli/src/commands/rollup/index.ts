@@ -7,3 +7,8 @@ export { sendOperation } from "./send-operation.ts";
 export type { Sent } from "./sent.ts";
 export { holdingsOf } from "./show.ts";
 export { operationStatus, sequencerStatus } from "./status.ts";
+export { hexOf } from "./commitments/claim.ts";
+export { publishCommitment } from "./commitments/commit.ts";
+export { proofFrom, proofJson } from "./commitments/proof-file.ts";
+export { createProof } from "./commitments/prove.ts";
+export { checkProof } from "./commitments/verify.ts";

@@ -8,3 +8,14 @@ export const sendInRollup = later(async () => (await import("./pay.ts")).sendInR
 export const showRollupBalance = later(async () => (await import("./show.ts")).showRollupBalance);
 export const showRollupStatus = later(async () => (await import("./status.ts")).showRollupStatus);
 export const withdrawFromRollup = later(async () => (await import("./pay.ts")).withdrawFromRollup);
+
+export const commitRecords = later(
+  async () => (await import("./commitments/commit.ts")).commitRecords,
+);
+export const listCommitments = later(
+  async () => (await import("./commitments/prove.ts")).listCommitments,
+);
+export const proveRecord = later(async () => (await import("./commitments/prove.ts")).proveRecord);
+export const verifyRecord = later(
+  async () => (await import("./commitments/verify.ts")).verifyRecord,
+);

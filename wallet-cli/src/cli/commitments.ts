@@ -1,0 +1,51 @@
+import type { Command } from "commander";
+import { atPlace, placeIn } from "./data-place.ts";
+import { givenIn, run } from "./run.ts";
+
+/** The subcommands of `pyralog rollup` for data commitments. */
+export function defineCommitments(rollup: Command): void {
+  atPlace(rollup.command("commit <prefix>"))
+    .description("publish the Merkle root of a cluster's records under a prefix")
+    .option("--revision <n>", "an earlier revision (default: the current one)")
+    .option("--user-password-file <file>", "the password of --user, if it is not the key's")
+    .action(
+      run(({ commands, context, args: [prefix = ""], own }) =>
+        commands.commitRecords(context, {
+          prefix,
+          revision: givenIn(own["revision"]),
+          userPasswordFile: givenIn(own["userPasswordFile"]),
+          ...placeIn(own),
+        }),
+      ),
+    );
+  rollup
+    .command("commitments")
+    .description("list the data commitments that this home can prove records of")
+    .action(run(({ commands, context }) => commands.listCommitments(context)));
+  rollup
+    .command("prove <key>")
+    .description("write a proof of a committed record")
+    .option("--output <file>", "the proof's file (default: standard output)")
+    .option("--root <hex>", "which commitment, by its root or the first digits (default: newest)")
+    .option("--revision <n>", "which commitment, by its revision")
+    .option("--base64", "the key is given in base64")
+    .action(
+      run(
+        ({ commands, context, args: [key = ""], own }) =>
+          commands.proveRecord(context, {
+            key,
+            isBase64: own["base64"] === true,
+            file: givenIn(own["output"]),
+            root: givenIn(own["root"]),
+            revision: givenIn(own["revision"]),
+          }),
+        "hash",
+      ),
+    );
+  rollup
+    .command("verify <file>")
+    .description("check a record's proof against the chain alone")
+    .action(
+      run(({ commands, context, args: [file = ""] }) => commands.verifyRecord(context, file)),
+    );
+}
