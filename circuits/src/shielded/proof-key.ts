@@ -69,14 +69,17 @@ export function initProofKey(
     if (node.text(active) !== active) node.refuse("remove it: app_state.proofkeys sets the key");
     return;
   }
+  const id = developmentKeyFrom(node, block.chain.dev);
+  if (version === 1) store.set(verificationKeyKey, id === "" ? none : bytesFromHex(id));
+  else if (id !== "") addDevelopmentKey(store, poolCircuit);
+}
+
+/** The development key's id, or an empty text for no key. */
+function developmentKeyFrom(node: GenesisNode, isDev: boolean): string {
   const { id } = developmentKeyOf(poolCircuit);
-  const written = node.text(block.chain.dev ? id : "");
-  if (written !== "" && written !== id) {
-    node.refuse("remove it, and write the key itself in app_state.proofkeys.keys");
-  }
-  if (written === id && !block.chain.dev) {
-    node.refuse("write a key from a ceremony: anybody can forge proofs under this one");
-  }
-  if (version === 1) store.set(verificationKeyKey, written === "" ? none : bytesFromHex(id));
-  else if (written === id) addDevelopmentKey(store, poolCircuit);
+  const written = node.text(isDev ? id : "");
+  if (written === "") return written;
+  if (written !== id) node.refuse("remove it, and write the key in app_state.proofkeys.keys");
+  if (!isDev) node.refuse("write a key from a ceremony: anybody can forge proofs under this one");
+  return id;
 }
