@@ -28,9 +28,10 @@ export async function commit(
 
 export async function prove(
   context: Context,
-  { key, directory, root, revision, owner }: ProveRequest & { readonly owner: string },
+  { key, directory, root, revision, address }: ProveRequest & { readonly address: Uint8Array },
 ): Promise<RecordProof> {
   assertTexts(key instanceof Uint8Array ? { directory } : { directory, key });
+  const { address: owner } = context.spelled(address, (await context.chain()).prefix);
   const choice = { root, revision: revision?.toString(), owner, home: resolve(directory) };
   const bytes = typeof key === "string" ? bytesFromText(key) : key;
   return steps.proofJson(await steps.createProof(context, { ...choice, key: bytes }));

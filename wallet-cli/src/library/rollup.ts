@@ -8,6 +8,7 @@ import { hashFromText, refuseLostRecipient, refuseSecrets, type Context } from "
 import * as steps from "#commands/rollup";
 import { Account } from "./account.ts";
 import { assertAmount, pyr } from "./amounts.ts";
+import type { CommitRequest } from "./commitment-types.ts";
 import { commit, prove } from "./commitments.ts";
 import { contextOf, partyOf } from "./context.ts";
 import type { RollupAccount, RollupOptions, RollupReceipt, RollupStatus } from "./rollup-types.ts";
@@ -49,19 +50,8 @@ export async function openRollup(
       assertPositive(amount);
       return send(contextFor(wait), { kind: "withdrawal", amount });
     },
-    async commit(request, { wait } = {}) {
-      const context = contextFor(wait);
-      const { sent, commitment } = await commit(context, {
-        person: await personIn(context),
-        request,
-      });
-      return { ...receiptOf(sent), ...commitment };
-    },
-    prove: (request) =>
-      prove(contextFor(), {
-        ...request,
-        owner: contextFor().spelled(address, chain.prefix).address,
-      }),
+    commit: (request, { wait } = {}) => commitAs(contextFor(wait), { personIn, request }),
+    prove: (request) => prove(contextFor(), { ...request, address }),
     async operation(hash) {
       await refuseSecrets(contextFor(), { texts: [hash], place: "hash" });
       return steps.operationStatus(contextFor(), hashFromText(hash));
@@ -74,6 +64,18 @@ export async function openRollup(
       return { status: status === "final" ? status : "waiting", paid };
     },
   };
+}
+
+async function commitAs(
+  context: Context,
+  asked: {
+    readonly personIn: (context: Context) => Promise<steps.RollupPerson>;
+    readonly request: CommitRequest;
+  },
+): ReturnType<RollupAccount["commit"]> {
+  const { personIn, request } = asked;
+  const { sent, commitment } = await commit(context, { person: await personIn(context), request });
+  return { ...receiptOf(sent), ...commitment };
 }
 
 function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boolean): Context {
