@@ -46,10 +46,11 @@ const sentences: Readonly<Record<StorageErrorCode, string>> = {
     "network begins anew with `npx pyralog-testnet start --reset`.",
   SIGN_RECORD_MISSING:
     "The sign record is missing, so this node cannot know what its key has signed. Restore the " +
-    "file. Only if the key has never signed on this chain, take that of a new home, which " +
-    "`pyralogd init --home PATH` makes.",
+    "file, or run `pyralogd validator resume` with a height above any that it can have signed. " +
+    "On a member of a cluster whose majority runs with failover, run `pyralogd validator " +
+    "failover enable --key FILE` instead.",
   SIGN_RECORD_CORRUPT:
     "No copy of the sign record is whole, so this node cannot know what its key has signed. " +
-    "Restore the file from a copy, or keep this validator off until the chain is far past the " +
-    "last height that it can have signed.",
+    "Restore the file from a copy, or run `pyralogd validator resume` with a height above any " +
+    "that it can have signed.",
 };

@@ -30,6 +30,7 @@ import {
   patchFromText,
   type LocalChain,
 } from "./local-genesis.ts";
+import { foundFailover } from "./failover-homes.ts";
 import type { JsonValue } from "./merge-patch.ts";
 import { loadNetworkFile, networkPath, type NetworkFile } from "./network-file.ts";
 import { NetworkError } from "./network-error.ts";
@@ -99,11 +100,12 @@ async function createLocalNetwork(options: NetworkOptions, number: number): Prom
   const accounts = await createDevAccounts({ clusters, prefix: chain.prefix });
   const shape = { home, clusters, nodes: machines, basePort: basePortDefault };
   const agentKeys = Array.from({ length: clusters }, createAgentKey);
+  const validatorKeys = Array.from({ length: clusters }, createValidatorKey);
   const nodes = planNodes(shape).map((plan) => {
     const nodeKey = createNodeKey();
     const agentKey = defined(agentKeys[placeOf(plan.name).cluster], "each cluster has an agent");
-    const keys = { nodeKey, agentKey, validatorKey: createValidatorKey() };
-    return { ...plan, ...keys, peerId: nodeKey.peerId };
+    const validatorKey = defined(validatorKeys[placeOf(plan.name).cluster], "and one validator");
+    return { ...plan, nodeKey, agentKey, validatorKey, peerId: nodeKey.peerId };
   });
   const genesis = localGenesis({
     chain,
@@ -136,6 +138,7 @@ async function createLocalNetwork(options: NetworkOptions, number: number): Prom
       },
     });
   }
+  await foundFailover(nodes);
   return {
     ...chain,
     clusters,

@@ -5,10 +5,12 @@ import {
   createHome,
   createNodeKey,
   createValidatorKey,
+  failoverPath,
   homePaths,
   type Overrides,
 } from "@pyralog/node/config";
 import { agentKeyIn } from "./agent-keys.ts";
+import { failoverAmong } from "./failover-homes.ts";
 import { NetworkError } from "./network-error.ts";
 import { portsOf, settingsOf, type NodePlan, type NodeWithPeer } from "./plan.ts";
 import { isPortFree } from "./ports.ts";
@@ -33,15 +35,17 @@ export async function createNodeHome(plan: NodePlan, around: Around): Promise<No
   const nodeKey = createNodeKey();
   const node = { ...plan, peerId: nodeKey.peerId };
   const others = nodes.filter(({ cluster }) => cluster === plan.cluster);
+  const failover = failoverAmong(others);
   await createHome({
     home: unfinished,
     nodeKey,
-    validatorKey: createValidatorKey(),
+    validatorKey: failover?.validatorKey ?? createValidatorKey(),
     agentKey: agentKeyIn(others.map(({ home }) => home)),
     genesis: textFromFile(readFileSync(from.genesis)),
     settings: { moniker: node.name, ...settingsOf(node, nodes), ...settings },
   });
   if (existsSync(from.upgrades)) copyFileSync(from.upgrades, to.upgrades);
+  if (failover !== undefined) copyFileSync(failover.file, failoverPath(unfinished));
   await ready?.(node);
   renameSync(unfinished, node.home);
   return node;

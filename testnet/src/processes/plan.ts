@@ -1,5 +1,6 @@
 /** Which nodes a local network has, and where each of them listens. */
 import { join } from "node:path";
+import { failoverDefault } from "@pyralog/node/config";
 
 export interface NodePlan {
   /** `c0n0`: cluster and machine. */
@@ -67,7 +68,6 @@ export function placeOf(name: string): { readonly cluster: number; readonly mach
   return { cluster, machine };
 }
 
-/** A cluster's first machine has the key that validates; the others follow the chain. */
 function isFirst({ name }: NodePlan): boolean {
   return placeOf(name).machine === 0;
 }
@@ -106,7 +106,8 @@ export function portsOfBlock(nodes: number): number {
 
 export function portsOf(plan: NodePlan): readonly number[] {
   const { p2pPort, rpcPort, metricsPort, dataPort, raftPort, ethereumPort } = plan;
-  return [p2pPort, rpcPort, metricsPort, dataPort, raftPort, ethereumPort];
+  const failoverPort = raftPort + failoverDefault.portOffset;
+  return [p2pPort, rpcPort, metricsPort, dataPort, raftPort, failoverPort, ethereumPort];
 }
 
 export function rpcUrl(plan: NodePlan): string {
@@ -150,7 +151,8 @@ export function settingsOf(
   };
 }
 
-/** Followers of different clusters need not know each other: blocks reach them from validators. */
+/** Any two majorities of two clusters share a machine number, so they stay linked. */
 function areLinked(one: NodePlan, other: NodePlan): boolean {
-  return one.cluster === other.cluster || isFirst(one) || isFirst(other);
+  const arePaired = placeOf(one.name).machine === placeOf(other.name).machine;
+  return one.cluster === other.cluster || arePaired || isFirst(one) || isFirst(other);
 }

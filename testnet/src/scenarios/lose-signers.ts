@@ -34,12 +34,18 @@ interface SignersLost {
 /** @throws Violation `DOUBLE_SIGN`; `LIVENESS`, also where a validator leaves the set */
 export async function loseSigners(
   network: NetworkFile,
-  { rounds, say }: { readonly rounds: number; readonly say: (line: string) => void },
+  options: {
+    readonly rounds: number;
+    /** Between two writes of each client; none by default. */
+    readonly pauseMs?: number;
+    readonly say: (line: string) => void;
+  },
 ): Promise<SignersLost> {
+  const { rounds, pauseMs, say } = options;
   const members = defined(network.clusters[0], "there is a cluster").nodes;
   const all = network.clusters.flatMap(({ nodes }) => nodes);
   const commits = await Commits.of(network);
-  const load = new Load(members);
+  const load = new Load(members, pauseMs);
   const missed: number[] = [];
   try {
     await commits.untilVoted(all);

@@ -32,8 +32,11 @@ export class Load {
   readonly #connections = new Set<DataNode>();
   #last: Written = { begunMs: 0, doneMs: 0, term: 0n };
   #isOver = false;
+  readonly #pauseMs: number;
 
-  constructor(nodes: readonly NetworkNode[]) {
+  /** Each writer waits `pauseMs` between two writes. */
+  constructor(nodes: readonly NetworkNode[], pauseMs = 0) {
+    this.#pauseMs = pauseMs;
     this.#writers = nodes.flatMap(({ name, etcd: address }) =>
       Array.from({ length: writersPerNode }, (_, writer) =>
         this.#write(address, `${Load.prefix}${name}/${writer}/`),
@@ -76,6 +79,7 @@ export class Load {
         const doneMs = performance.now();
         const term = header?.raftTerm ?? 0n;
         if (begunMs > this.#last.begunMs) this.#last = { begunMs, doneMs, term };
+        if (this.#pauseMs > 0) await sleep(this.#pauseMs);
       } catch {
         // Whether it took effect is not known, so its key is never used again.
         this.#connections.delete(data);

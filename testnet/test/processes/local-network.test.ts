@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { checkGenesis } from "@pyralog/node/validator/app";
-import { homePaths, loadNode } from "@pyralog/node/config";
+import { homePaths, loadFailover, loadNode } from "@pyralog/node/config";
 import { Keystore } from "@pyralog/wallet-cli/keystore";
 import { fillKeystore } from "../../src/processes/dev-accounts.ts";
 import {
@@ -80,9 +80,8 @@ describe("openLocalNetwork", function () {
     assert.deepEqual([...network.peerIds.keys()], ["c0n0", "c0n1", "c0n2", "c1n0", "c1n1", "c1n2"]);
     const { genesis, validatorKey } = loadNode({ home: join(home, "c0n1"), checkGenesis });
     assert.equal(genesis.validators.length, 2);
-    for (const { publicKey } of genesis.validators) {
-      assert.notDeepEqual(publicKey.bytes, validatorKey.publicKey);
-    }
+    assert.deepEqual(genesis.validators[0]?.publicKey.bytes, validatorKey.publicKey);
+    for (const name of network.peerIds.keys()) assert.ok(loadFailover(join(home, name)));
     assert.equal((await open({ clusters: undefined })).clusters, 2);
     assert.match(await refuses({ nodes: 5 }, "NETWORK_DIFFERS"), /3 nodes each, not 5/);
   });

@@ -70,9 +70,9 @@ describe("settingsOf", () => {
     for (const index of [0, 1, 2]) assert.equal(settings(index)["cluster.members"], members);
   });
 
-  it("lets followers of the chain dial all validators, and their own cluster", () => {
+  it("links a machine to its cluster, to all first machines, and to those of its number", () => {
     assert.deepEqual(namesIn(settings(0)["p2p.persistent_peers"]).length, 5);
     const peers = namesIn(settings(1)["p2p.persistent_peers"]);
-    assert.deepEqual(peers, ["c0n0", "c0n2", "c1n0"]);
+    assert.deepEqual(peers, ["c0n0", "c0n2", "c1n0", "c1n1"]);
   });
 });

@@ -22,7 +22,7 @@ import {
   turnOffSigning,
   type ClusterView,
 } from "#federation/sign-group";
-import { createLibp2pWire, systemEntropy, type LinkControl } from "#io";
+import { createLibp2pWire, systemEntropy, type LinkControl, type Logs } from "#io";
 import { PortError, type ObservedWire, type Wire } from "#ports";
 import type { Node, NodePorts } from "#validator/drivers";
 import { explainHold } from "#validator/signer";
@@ -32,6 +32,7 @@ interface FailoverParts {
   readonly setup: NodeSetup;
   readonly ports: NodePorts & { readonly wire: ObservedWire };
   readonly links: LinkControl;
+  readonly logs: Logs;
   readonly failed: (error: unknown) => void;
 }
 
@@ -55,7 +56,7 @@ export async function openFailover(parts: FailoverParts): Promise<RunningFailove
     chainId: `${genesis.chainId}/failover`,
     listen: textFromTcpAddress(failoverAddress(peerListen, settings)),
     peers: members.map((member) => textFromPeerAddress(failoverAddress(member, settings))),
-    log: ports.log,
+    log: parts.logs.module("cluster"),
     accepts: (peer) => members.some(({ peerId }) => peerId === peer) || failover.knows(peer),
     control: links,
   });
