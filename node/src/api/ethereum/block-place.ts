@@ -60,6 +60,13 @@ export async function heightAt(place: BlockPlace, chain: Chain): Promise<bigint 
   }
 }
 
+/** @throws EthereumError `REFUSED` if the node lacks blocks from this height on. */
+export async function requireStored(height: bigint, { view }: Chain): Promise<void> {
+  const lowest = await view.blocks.lowest();
+  if (height >= lowest) return;
+  throw refusal(`pruned history unavailable: this node has the blocks from ${lowest} on`);
+}
+
 /**
  * The height whose state is asked for; nothing for the newest, which may be one ahead of the latest
  * block that can be shown. @throws EthereumError `REFUSED` where there is no such block.

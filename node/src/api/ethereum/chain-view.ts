@@ -17,6 +17,8 @@ export interface ChainView {
 interface BlockView {
   /** The highest height whose block, results and state there are; 0 before the first. */
   newest(): bigint;
+  /** The lowest stored height after pruning or state sync; 0 if all of the chain is stored. */
+  lowest(): Awaitable<bigint>;
   /**
    * The Ethereum header of a height, as RLP. Nothing where there is none: contracts came later, or
    * the header of the newest height is not known yet.

@@ -3,7 +3,7 @@
  * chain costs what it finds; that is what is bounded, and not the range.
  */
 import type { Json } from "@pyralog/chain/types";
-import { heightAt, type BlockPlace } from "./block-place.ts";
+import { heightAt, requireStored, type BlockPlace } from "./block-place.ts";
 import { EthereumError, invalid, refusal } from "./ethereum-error.ts";
 import { limits } from "./limits.ts";
 import { logsIn, type LogFilter, type LogQuery } from "./log-filter.ts";
@@ -36,6 +36,7 @@ async function rangeOf(chain: Chain, { from, to }: LogQuery): Promise<HeightRang
   };
   // Who asks for what is new may be ahead of the latest block; who names both ends is not.
   if (range.from > range.to && to?.kind === "number") throw invalid("invalid block range params");
+  await requireStored(range.from, chain);
   return { from: range.from, to: range.to > latest ? latest : range.to };
 }
 

@@ -158,6 +158,7 @@ export class MemoryLedger {
     return {
       blocks: {
         newest: () => this.height,
+        lowest: () => 0n,
         header: (height) =>
           this.isLate && height === this.height ? undefined : this.#blocks[Number(height)]?.header,
         contents: (height) => this.#blocks[Number(height)],

@@ -3,7 +3,7 @@ import { keccak256 } from "@pyralog/chain/crypto";
 import type { Json } from "@pyralog/chain/types";
 import { bytes, flag, hash, wholeNumber } from "../arguments.ts";
 import { blockToJson, receiptToJson, transactionToJson } from "../block-json.ts";
-import { blockPlace, heightAt, type BlockPlace } from "../block-place.ts";
+import { blockPlace, heightAt, requireStored, type BlockPlace } from "../block-place.ts";
 import type { EthereumBlock } from "../blocks.ts";
 import type { Chain, Methods } from "../method.ts";
 import { data, quantity } from "../spelling.ts";
@@ -28,6 +28,8 @@ export function chainMethods({ view, blocks }: Chain): Methods {
 export function blockMethods(chain: Chain): Methods {
   const at = async (place: BlockPlace): Promise<EthereumBlock | undefined> => {
     const height = await heightAt(place, chain);
+    // Block 0 is a header in the state.
+    if (place.kind === "number" && place.number > 0n) await requireStored(place.number, chain);
     return height === undefined ? undefined : chain.blocks.at(height);
   };
   return {

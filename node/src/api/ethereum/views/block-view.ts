@@ -13,6 +13,7 @@ export function createBlockView(backend: ViewBackend, query: Query): ChainView["
   const { blocks, states, index, node } = backend;
   return {
     newest: () => blocks.height(),
+    lowest: lowestOf(blocks),
     header: async (height) => {
       const wires = questionWires.Header;
       const found = await ask(query, { path: questionPath("Header"), wires, request: { height } });
@@ -41,6 +42,19 @@ export function createBlockView(backend: ViewBackend, query: Query): ChainView["
       node.subscribe((event) => {
         if (event.kind === "block-committed") listener();
       }),
+  };
+}
+
+/** The chain's first block, at whatever height, names none before it. */
+function lowestOf(blocks: ViewBackend["blocks"]): () => Promise<bigint> {
+  let known = { base: 1n, lowest: 0n };
+  return async () => {
+    const base = blocks.base();
+    if (base !== known.base) {
+      const isFirst = (await blocks.block(base))?.header.lastBlockId.kind === "nil";
+      known = { base, lowest: isFirst ? 0n : base };
+    }
+    return known.lowest;
   };
 }
 
