@@ -27,6 +27,7 @@ import { sequencerLimits } from "#validator/sequencer";
 import { ethereumLimits } from "#api/ethereum";
 import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
+import { signGroupLimits } from "#federation/sign-group";
 import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
@@ -67,6 +68,7 @@ const defaults = {
   "node/federation/discovery": discoveryLimits,
   "node/validator/drivers": driverLimits,
   "node/validator/sequencer": sequencerLimits,
+  "node/federation/sign-group": signGroupLimits,
   "node/storage": storageLimits,
   "node/api/http": rpcLimits,
   "node/cluster/mvcc": requestLimits,

@@ -26,6 +26,7 @@ import { homePaths, loadValidatorKey, type ValidatorKey } from "@pyralog/node/co
 import { loadState, openNode, withWriteBehind, type Node } from "@pyralog/node/validator/drivers";
 import { loadCrypto, openDisk, openTable, systemClock, systemTimers } from "@pyralog/node/io";
 import { noMetrics, type Wire } from "@pyralog/node/ports";
+import { saveSignHold } from "@pyralog/node/validator/signer";
 import { Wal } from "@pyralog/node/validator/stores";
 import type { Fleet } from "./fleet.ts";
 
@@ -103,6 +104,11 @@ export async function writeChain(
   await wal.close();
   for (const table of Object.values(tables)) await table.close();
   for (const holder of holders) await copyChain(data, homePaths(fleet.node(holder).home).data);
+  // The keys have signed above their records, as on another machine.
+  const resumed = { floor: lastBlockHeight + 1n, hold: undefined };
+  for (const { home } of fleet.nodes) {
+    await saveSignHold(await openDisk(homePaths(home).data), resumed);
+  }
   return written;
 }
 
