@@ -43,6 +43,14 @@ const program = new Command("pyralog")
       .default("block"),
   )
   .option("--password-file <file>", "read the password from the file's first line")
+  .option("--verify", "prove what is read: headers by light client, values by state proofs")
+  .option("--trust <height:hash>", "for --verify: a recent block that you trust")
+  .option("--trust-period <duration>", "for --verify: how long a block is trusted (default: 168h)")
+  .option(
+    "--witness <url>",
+    "for --verify: another node that must confirm the header; may be repeated",
+    (url: string, urls: readonly string[] | undefined) => [...(urls ?? []), url],
+  )
   .configureHelp({ showGlobalOptions: true })
   // Its messages repeat what was typed: `parse` looks at them first.
   .configureOutput({ outputError: () => undefined })

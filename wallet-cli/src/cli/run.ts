@@ -34,9 +34,16 @@ export function run(
       await commands.refuseSecrets(context, { texts: [beacon, root], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
-      await act({ commands, context, args, own: command.opts() });
+      const verified = await commands.verifyIfAsked(context, nameOf(command));
+      await act({ commands, context: verified, args, own: command.opts() });
     });
   };
+}
+
+/** As `account balance`. */
+function nameOf(command: Command): string {
+  const { parent } = command;
+  return parent === null ? "" : `${nameOf(parent)} ${command.name()}`.trim();
 }
 
 function textsOf(options: object): readonly string[] {

@@ -30,6 +30,10 @@ export interface GlobalOptions {
   readonly memo?: string;
   readonly wait?: string;
   readonly passwordFile?: string;
+  readonly verify?: boolean;
+  readonly trust?: string;
+  readonly trustPeriod?: string;
+  readonly witness?: readonly string[];
   /** Only of commands that prove: a file or URL. */
   readonly provingKey?: string | undefined;
   /** Only of `rollup` commands. */

@@ -85,3 +85,4 @@ export { getRecords, putRecord, watchRecords } from "./data/records.ts";
 export { deleteRecords } from "./data/delete.ts";
 export { exportRecords } from "./data/export.ts";
 export { importRecords } from "./data/import.ts";
+export { provedReads, verifyIfAsked } from "./verify/load.ts";

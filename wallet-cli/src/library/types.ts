@@ -6,6 +6,21 @@ import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
+export interface ConnectOptions {
+  /**
+   * Proves `chainId` and `balance`; a failed proof is `PROOF_FAILED`. Every other method then fails
+   * with `NOT_PROVABLE`: send through a second client.
+   */
+  readonly verify?: {
+    /** `HEIGHT:HASH` of a recent block that you trust. */
+    readonly trust: string;
+    /** URLs of other nodes that must confirm each header. */
+    readonly witnesses?: readonly string[];
+    /** How long a block is trusted; `168h` unless given. */
+    readonly trustPeriod?: string;
+  };
+}
+
 export interface Payment {
   readonly from: Account;
   /** `pyr1…` or `0x…` */

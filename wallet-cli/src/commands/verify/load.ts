@@ -1,0 +1,19 @@
+/** Verification brings the modules' code along, so it is loaded only when it is asked for. */
+import type { Rpc } from "#client";
+import type { Context } from "../context.ts";
+import type { TrustOptions } from "./verified-head.ts";
+
+/** The same context, unless an option of `--verify` is given. */
+export async function verifyIfAsked(context: Context, command: string): Promise<Context> {
+  const { verify, trust, trustPeriod, witness } = context.options;
+  if ([verify, trust, trustPeriod, witness].every((option) => option === undefined)) return context;
+  return (await import("./verified-context.ts")).verifiedContext(context, command);
+}
+
+/** For programs: each call of the result gives an RPC whose answers are proved at the head. */
+export async function provedReads(rpc: Rpc, options: TrustOptions): Promise<() => Promise<Rpc>> {
+  const { followHead } = await import("./verified-head.ts");
+  const { ProvedRpc } = await import("./proved-rpc.ts");
+  const head = await followHead(rpc, options);
+  return async () => new ProvedRpc(rpc, await head());
+}

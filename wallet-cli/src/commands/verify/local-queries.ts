@@ -1,0 +1,44 @@
+/** The modules' own query code, which the wallet runs on proved state in the node's place. */
+import type { Module, QueryMethod } from "@pyralog/chain/execution";
+import { accountKeeper, createAuthModule } from "@pyralog/chain/modules";
+import { createBankModule, createCoinKeeper, isSendEnabled } from "@pyralog/governance/bank";
+import { createDistributionModule } from "@pyralog/governance/distribution";
+import { createGovModule } from "@pyralog/governance/gov";
+import { createMembershipModule, isAdmitted } from "@pyralog/governance/membership";
+import { createStakingKeeper, createStakingModule } from "@pyralog/governance/staking";
+
+const coins = createCoinKeeper(accountKeeper);
+const stakingServices = { coins, hooks: [], isAdmitted };
+const staking = createStakingKeeper(stakingServices);
+/** Only messages ask whether an address is blocked. */
+const services = { coins, staking, isSendEnabled, isBlocked: () => false };
+
+type Create = (version: number) => Module | Promise<Module>;
+
+const modules: ReadonlyMap<string, Create> = new Map<string, Create>([
+  ["auth", () => createAuthModule({ moduleNames: () => [] })],
+  ["bank", () => createBankModule({ ...services, accounts: accountKeeper })],
+  ["staking", (version) => createStakingModule(stakingServices, version)],
+  [
+    "distribution",
+    (version) => createDistributionModule({ ...services, feeCollector: "fee_collector" }, version),
+  ],
+  ["gov", (version) => createGovModule(services, version)],
+  ["membership", (version) => createMembershipModule(staking, version)],
+  ["proofkeys", async () => (await import("@pyralog/circuits/proof-keys")).createProofKeysModule()],
+  ["rollup", async () => (await import("@pyralog/circuits/rollup")).createRollupModule(services)],
+]);
+
+/** `/cosmos.bank.v1beta1.Query/Balance` → `bank`; undefined if the wallet lacks its code. */
+export function moduleOf(path: string): string | undefined {
+  const name = path.split(".")[1] ?? "";
+  return modules.has(name) ? name : undefined;
+}
+
+export async function queryMethodOf(
+  path: string,
+  module: { readonly name: string; readonly version: number },
+): Promise<QueryMethod | undefined> {
+  const created = await modules.get(module.name)?.(module.version);
+  return created?.queries.find((query) => query.path === path);
+}

@@ -1,0 +1,64 @@
+/** `--verify`: the context in which a command's reads are proved, or the command is refused. */
+import { Output, type Result } from "#render";
+import { usage } from "../command-error.ts";
+import { Context } from "../context.ts";
+import { ProvedRpc } from "./proved-rpc.ts";
+import { followHead } from "./verified-head.ts";
+import { VerifyError } from "./verify-error.ts";
+
+/** Commands that read nothing but what `ProvedRpc` answers. */
+const provable: readonly string[] = [
+  "account balance",
+  "account show",
+  "stake validators",
+  "stake positions",
+  "validator show",
+  "gov list",
+  "gov show",
+  "gov tally",
+  "gov params",
+  "cluster list",
+  "cluster show",
+];
+
+/** @throws CommandError `USAGE`, VerifyError */
+export async function verifiedContext(context: Context, command: string): Promise<Context> {
+  const { options, prompter } = context;
+  const { verify, trust, trustPeriod, witness: witnesses } = options;
+  if (verify !== true) throw usage("--trust, --trust-period and --witness need --verify");
+  if (!provable.includes(command)) {
+    const message = `--verify cannot prove \`${command}\`; it proves ${provable.join(", ")}`;
+    throw new VerifyError({ code: "NOT_PROVABLE", message });
+  }
+  if (trust === undefined) {
+    throw usage("--verify needs --trust HEIGHT:HASH, a recent block from a source that you trust");
+  }
+  const head = await followHead(context.rpc, { trust, trustPeriod, witnesses });
+  const rpc = new ProvedRpc(context.rpc, await head());
+  return new Context(options, { prompter, rpc, output: new VerifiedOutput(context.output, rpc) });
+}
+
+/** Adds to the answer at which height it is proved, and what its lists may lack. */
+class VerifiedOutput extends Output {
+  readonly #output: Output;
+  readonly #rpc: ProvedRpc;
+
+  constructor(output: Output, rpc: ProvedRpc) {
+    super({ json: output.json });
+    this.#output = output;
+    this.#rpc = rpc;
+  }
+
+  override say(text: string): void {
+    this.#output.say(text);
+  }
+
+  override answer({ json, text }: Result): void {
+    const { height, unproved } = this.#rpc.state;
+    const verified = { height: Number(height), mayOmit: [...unproved] };
+    this.#output.answer({ json: { ...json, verified }, text });
+    const omissions =
+      unproved.size === 0 ? "" : ` The node could omit ${[...unproved].join("; ")}.`;
+    if (!this.json) this.say(`Verified at height ${height}.${omissions}`);
+  }
+}
