@@ -37,7 +37,7 @@ describe("pyralog rollup", function () {
     wallet = aWallet();
     const alice = await wallet.addQuickKey("alice");
     bob = await wallet.addQuickKey("bob");
-    node = new RollupChain([alice, bob], { deadline_seconds: "20" });
+    node = new RollupChain([alice, bob], { deadline_seconds: "12" });
     wallet.rpc = node;
     await node.startSequencer();
   });

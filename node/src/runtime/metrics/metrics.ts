@@ -120,7 +120,7 @@ const histograms: Readonly<
     buckets: [1, 3, 9, 27, 81, 243, 729, 2187, 6561, 65_536, 1_048_576],
   },
   rollup_proof_seconds: {
-    help: "Time to prove one batch, key generation included.",
+    help: "Time to prove one batch.",
     buckets: [1, 2.5, 5, 10, 20, 40, 80, 160, 320, 640],
   },
   /** Milliseconds, in spite of every other metric: CometBFT's boards expect them. */

@@ -1,6 +1,7 @@
 /** Polls until something is final, and tells the user about each change on the way. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { ClientError } from "#client";
+import { ChainError } from "@pyralog/chain/base";
+import { plain } from "#render";
 import { CommandError, usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { unlessMissing, type SequencerClient, type SequencerStatus } from "./sequencer-client.ts";
@@ -9,6 +10,13 @@ const timeoutDefault = "1800";
 const [pauseMsMin, pauseMsMax] = [20, 500];
 /** A node that restarts is back sooner. */
 const silenceMsMax = 120_000;
+/** These say nothing about what was sent, so they must not end the wait as a failure. */
+const unanswered: ReadonlySet<string> = new Set([
+  "NODE_UNREACHABLE",
+  "RPC_REFUSED",
+  "ANSWER_MALFORMED",
+  "ROLLUP_DATA_INVALID",
+]);
 
 export class Waiting {
   /** False with `--wait none` or `--wait pool`. */
@@ -38,8 +46,8 @@ export class Waiting {
         if (found !== undefined) return found;
         answeredMs = performance.now();
       } catch (error) {
-        if (!(error instanceof ClientError && error.code === "NODE_UNREACHABLE")) throw error;
-        this.say("node", `${this.#context.rpc.url} does not answer; trying again …`);
+        if (!(error instanceof ChainError && unanswered.has(error.code))) throw error;
+        this.say("node", `warning: trying again: ${plain(error.message)}`);
       }
       if (performance.now() > Math.min(endMs, answeredMs + silenceMsMax)) return undefined;
       await sleep(pauseMs);
@@ -66,7 +74,7 @@ export function progressOf({ activity, stage, percent, problem }: SequencerStatu
   if (problem !== "") return `warning: ${problem}`;
   const tenths = Math.floor(percent / 10);
   const detail = stage === "" ? "" : `: ${stage}${tenths === 0 ? "" : `, ${tenths * 10} %`}`;
-  if (activity === "proving") return `The sequencer is proving a batch${detail} …`;
+  if (activity === "proving") return "The sequencer is proving a batch …";
   if (activity !== "preparing") return "";
   return `The sequencer is preparing its proving key (minutes, at first use)${detail} …`;
 }
