@@ -13,6 +13,7 @@ import type { CommittedBlock, Node, NodeEvent } from "#validator/drivers";
 import type { Facts, Log } from "#ports";
 
 const hashDigitsShown = 12;
+const replayedPerLine = 100n;
 
 export function logEvents(node: Pick<Node, "events" | "publicKey">, log: Log): void {
   const self = validatorAddress(node.publicKey);
@@ -34,6 +35,9 @@ function logDoubleVote(vote: Vote, { self, log }: { self: Address; log: Log }): 
 function logEvent(event: Exclude<NodeEvent, { kind: "equivocation" }>, log: Log): void {
   switch (event.kind) {
     case "block":
+      if (event.isReplayed === true && event.height % replayedPerLine !== 0n) {
+        return log.write("debug", "block committed", () => blockFacts(event));
+      }
       return log.write("info", "block committed", blockFacts(event));
     case "step":
       return log.write("debug", "step", () => stepFacts(event.state));

@@ -189,8 +189,9 @@ export class BlockExecutor {
     const elapsedMs = this.#world.clock.monotonicMs() - started;
     metrics.observe("state_block_processing_time", { value: elapsedMs });
     const { height } = block.header;
-    await this.#world.committed({ height, block, blockId, commit, response, state });
-    if (this.isReplaying) await this.#world.writeBehind?.endBlock();
+    const isReplayed = this.isReplaying;
+    await this.#world.committed({ height, block, blockId, commit, response, state, isReplayed });
+    if (isReplayed) await this.#world.writeBehind?.endBlock();
   }
 
   /** Brings the application alone past a block that the chain state covers already. */

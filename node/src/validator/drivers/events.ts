@@ -13,6 +13,8 @@ export interface CommittedBlock {
   readonly response: FinalizeBlockResponse;
   /** The chain state after the block. */
   readonly state: ChainState;
+  /** One of a long run of blocks from peers' stores. */
+  readonly isReplayed?: boolean;
 }
 
 export type NodeEvent =

@@ -42,6 +42,7 @@ const passing: ReadonlySet<LightErrorCode> = new Set([
 ]);
 
 const remedy =
+  "a peer may still be taking one; else " +
   "check p2p.persistent_peers and the peers' state-sync.snapshot-interval, " +
   "or set statesync.enable = false to replay the chain from genesis";
 
