@@ -139,7 +139,7 @@ const refusals = {
 
   REPLICATION_OFF: refusal(
     failedPrecondition,
-    "replica: this node does not replicate; it needs the built-in store and federation.listen",
+    "replica: this node does not replicate; it needs the built-in store and federation.laddr",
   ),
   REPLICA_INVALID: refusal(invalidArgument, "replica: invalid request"),
   REPLICA_NOT_FOUND: refusal(notFound, "replica: the prefix is not replicated; see replica list"),

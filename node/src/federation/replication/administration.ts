@@ -1,7 +1,7 @@
 /** What an operator asks of replication. The caller has checked that it is an administrator. */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { msFromTime } from "#cluster/crdt";
+import { dominates, msFromTime } from "#cluster/crdt";
 import { ClusterError } from "#cluster/mvcc";
 import {
   describePrefix,
@@ -105,9 +105,11 @@ export class Administration {
       return aboutWire.decode(await this.#calls.call({ cluster: home.id, call, timeoutMs }));
     };
     try {
-      await ask({ describe: prefix });
+      const { seen } = await ask({ describe: prefix });
+      const hasCopied = (replica: Replica): boolean =>
+        (linkOf(replica, home.id)?.cursor ?? 0) > 0 && dominates(replica.seen, seen);
       await this.#parts.command({ prefix, prepare: { isPreparing: true } });
-      await this.#until(prefix, (one) => isHome(one) || (linkOf(one, home.id)?.cursor ?? 0) > 0);
+      await this.#until(prefix, (one) => isHome(one) || hasCopied(one));
       const retried = [...locked, "STREAM_CLOSED", "NO_LEADER", "TIMEOUT", "TIMEOUT_LEADER_FAILED"];
       const { placement } = await this.#retried(retried, () =>
         ask({ release: { prefix, dropsOldCopy } }),

@@ -1,4 +1,4 @@
-/** Sends a client's request to the home of its keys, and turns the home's answer into a local one. */
+/** Sends a client's request to the home of its keys, and makes the home's answer a local one. */
 import { concatBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { dominates } from "#cluster/crdt";

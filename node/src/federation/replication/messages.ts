@@ -1,4 +1,4 @@
-/** What travels between clusters. A stream carries either one subscription or any number of calls. */
+/** What travels between clusters. A stream carries one subscription, or any number of calls. */
 import {
   bool,
   bytes,
@@ -54,7 +54,7 @@ export const callWire = message("pyralog.replication.Call", {
   write: optional(4, writeWire),
   range: optional(5, etcd.rangeRequestWire),
   txn: optional(6, etcd.txnRequestWire),
-  /** Answered with a `WatchResponse`: at once without a start revision, else with the next events. */
+  /** Answered with a `WatchResponse`: the next events; without a start revision, the revision. */
   watch: optional(7, etcd.watchCreateRequestWire),
 });
 export type Call = MessageValue<typeof callWire>;
