@@ -27,7 +27,7 @@ export interface User {
 type Terms = Action & { readonly nonce?: bigint; readonly fee?: bigint };
 
 export const domain = domainOf({ chainId: "pyralog-test", rollupId: 1n });
-export const context = { domain, number: 1n, beneficiary: new Uint8Array(20).fill(9) };
+const context = { domain, number: 1n, beneficiary: new Uint8Array(20).fill(9) };
 
 /** Alice has the zero address, which must not be taken for an unused leaf. */
 export const [alice, bob, carol] = [aUser(0), aUser(1), aUser(255)];

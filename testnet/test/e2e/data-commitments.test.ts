@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import { join } from "node:path";
+import { Etcd3 } from "etcd3";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -170,6 +171,19 @@ describe("data commitments", function () {
     const declined = await run(commit("/"), { yes: false, answers: [false] });
     assert.equal(declined.exit, exitCodes.refusedByUser);
     assert.deepEqual(kept(), []);
+  });
+
+  it("read as a user of the cluster, whose password is not the key's", async () => {
+    const admin = new Etcd3({ hosts: endpoint });
+    await (await admin.user("root").create("other")).addRole("root");
+    await admin.auth.authEnable();
+    admin.close();
+    assert.match((await run(commit("/orders/"))).error, /name one with --user/);
+    const userPasswordFile = join(wallet.home, "user-password");
+    fs.writeFileSync(userPasswordFile, "other\n");
+    const asked = { prefix: "/", endpoint, revision: "2", user: "root", userPasswordFile };
+    const { status, count } = await done((context) => commands.commitRecords(context, asked));
+    assert.deepEqual([status, count], ["final", 1]);
   });
 
   it("work from a program", async () => {

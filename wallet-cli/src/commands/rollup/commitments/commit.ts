@@ -43,9 +43,7 @@ export async function commitRecords(
   const person = await rollupPerson(user === undefined ? context : contextForKey(context));
   const order = { ...asked, password, person, home: context.home };
   const { sent, claim } = await publishCommitment(context, order);
-  if (sent.status !== "dry-run") {
-    context.output.say("Once it is final, `pyralog rollup prove KEY` proves a record.");
-  }
+  if (sent.status === "final") context.output.say("Next: `pyralog rollup prove KEY`.");
   answerOperation(context, { ...sent, more: claimJson(claim) });
 }
 
