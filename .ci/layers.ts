@@ -39,7 +39,12 @@ export const layers: readonly (readonly string[])[] = [
   ["node/cluster/drivers", "node/validator/drivers", "node/config", "node/io"],
   ["node/validator/sequencer"],
   ["node/cluster/external-etcd"],
-  ["node/federation/cross-cluster", "node/federation/replication", "node/federation/sign-group"],
+  [
+    "node/federation/discovery",
+    "node/federation/cross-cluster",
+    "node/federation/replication",
+    "node/federation/sign-group",
+  ],
   ["node/api/http", "node/api/grpc"],
   ["node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum"],
@@ -114,6 +119,7 @@ export const pure: readonly string[] = [
   "node/src/cluster/raft/",
   "node/src/cluster/replicas/",
   "node/src/federation/cross-cluster/machine/",
+  "node/src/federation/discovery/machine/",
   "node/src/validator/app/",
   "node/src/validator/sequencer/machine/",
 ];

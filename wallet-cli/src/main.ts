@@ -10,6 +10,7 @@ import {
   defineContract,
   defineData,
   defineGov,
+  defineReplica,
   defineProver,
   defineRollup,
   defineShield,
@@ -71,6 +72,7 @@ defineProver(program.command("prover").description("the local zk-SNARK prover"))
 defineRollup(program.command("rollup").description("batched payments in the zk-SNARK rollup"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
+defineReplica(program.command("replica").description("replication between clusters"));
 defineConfig(program.command("config").description("the wallet's settings"));
 program
   .command("status")

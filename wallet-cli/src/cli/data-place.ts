@@ -4,8 +4,13 @@ import type { DataPlace } from "#commands";
 import { givenIn, type OwnOptions } from "./run.ts";
 
 export function atPlace(command: Command): Command {
+  return withAccess(
+    command.option("--endpoint <host:port>", "the cluster (default: the local network's c0)"),
+  );
+}
+
+export function withAccess(command: Command): Command {
   return command
-    .option("--endpoint <host:port>", "the cluster (default: the local network's c0)")
     .option("--cacert <file>", "use TLS, and verify the server with this CA certificate")
     .option("--cert <file>", "use TLS, and present this client certificate")
     .option("--key <file>", "the private key of --cert")

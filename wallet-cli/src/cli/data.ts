@@ -1,5 +1,6 @@
 import type { Command } from "commander";
 import { atPlace, placeIn } from "./data-place.ts";
+import { defineCrdts } from "./replica.ts";
 import { givenIn, run, textOf, textsIn } from "./run.ts";
 
 const prefix = ["--prefix", "all keys with this prefix"] as const;
@@ -30,6 +31,7 @@ export function defineData(data: Command): void {
       ),
     );
   defineTransfers(data);
+  defineCrdts(data);
   atPlace(data.command("watch <key>"))
     .description("follow the changes of a record until Ctrl-C")
     .option(...prefix)

@@ -1,4 +1,5 @@
 import type { Command } from "commander";
+import { atPlace, placeIn } from "./data-place.ts";
 import { defineGrants } from "./grants.ts";
 import { run, textOf } from "./run.ts";
 
@@ -62,10 +63,9 @@ function defineViews(gov: Command): void {
 }
 
 export function defineCluster(cluster: Command): void {
-  cluster
-    .command("list")
-    .description("list the clusters, and who may join")
-    .action(run(({ commands, context }) => commands.listClusters(context)));
+  atPlace(cluster.command("list"))
+    .description("list the clusters with region, reachability and round-trip time")
+    .action(run(({ commands, context, own }) => commands.listClusters(context, placeIn(own))));
   cluster
     .command("show <cluster>")
     .description("show a cluster")

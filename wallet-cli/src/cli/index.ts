@@ -7,3 +7,4 @@ export { defineRollup } from "./rollup.ts";
 export { run, textOf } from "./run.ts";
 export { defineShield } from "./shield.ts";
 export { defineStake, defineValidator } from "./stake.ts";
+export { defineReplica } from "./replica.ts";

@@ -30,6 +30,10 @@ export class DataNode {
     return this.#client.isConnected();
   }
 
+  get isClosed(): boolean {
+    return this.#client.isClosed;
+  }
+
   /** Later calls are made as this user, who signs in again when the token has expired. */
   async signIn(user: User): Promise<void> {
     this.#client.token = undefined;

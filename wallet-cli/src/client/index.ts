@@ -56,3 +56,5 @@ export { dataMethods } from "./data-methods.ts";
 export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";
 export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";
+export { NearestNode } from "./nearest-node.ts";
+export { discoveryMethods, replicaMethods } from "./replica-methods.ts";

@@ -11,7 +11,7 @@ import {
   Output,
 } from "#render";
 import { usage } from "./command-error.ts";
-import { findLocalNetwork } from "./local-network.ts";
+import { findLocalNetwork, isLocalWithoutChain } from "./local-network.ts";
 import { passwordsFromFile } from "./password-file.ts";
 import { createPrompter, type Prompter } from "./prompter.ts";
 import { loadProver, type Prover } from "./shield/prover.ts";
@@ -93,6 +93,9 @@ export class Context {
   /** `--node`, else the setting, else the local network of the home, else this machine. */
   get nodeUrl(): string {
     const local = findLocalNetwork(this.home)?.rpc;
+    if ((this.options.node ?? this.settings.node) === undefined && isLocalWithoutChain(this.home)) {
+      throw usage("the local network has no chain; start it with --mode network, or pass --node");
+    }
     const url = this.options.node ?? this.settings.node ?? local ?? nodeDefault;
     if (URL.canParse(url) && /^https?:/.test(url)) return url;
     throw usage(`"${url}" is no URL of a node; write one such as ${nodeDefault}`);

@@ -6,20 +6,36 @@ import { parseJson, readInputFile } from "./json-input.ts";
 export interface LocalNetwork {
   readonly rpc: string;
   readonly prefix: string;
-  /** Where the first cluster's data is; networks of earlier versions had none. */
-  readonly etcd: string | undefined;
 }
 
-/** Nothing where the home holds no local network. */
+/** Undefined where the home holds no local network with a chain. */
 export function findLocalNetwork(home: string): LocalNetwork | undefined {
-  const path = join(home, "network.json");
-  if (!existsSync(path)) return undefined;
-  const json = parseJson(readInputFile(path), path);
+  const json = networkIn(home);
   const rpc = at(json, ["clusters", "0", "nodes", "0", "rpc"]);
   const prefix = at(json, ["prefix"]);
-  if (typeof rpc !== "string" || typeof prefix !== "string") return undefined;
-  const etcd = at(json, ["clusters", "0", "nodes", "0", "etcd"]);
-  return { rpc, prefix, etcd: typeof etcd === "string" ? etcd : undefined };
+  return typeof rpc === "string" && rpc !== "" && typeof prefix === "string"
+    ? { rpc, prefix }
+    : undefined;
+}
+
+/** Whether the home holds a local network in the mode `single` or `federated`. */
+export function isLocalWithoutChain(home: string): boolean {
+  return ["single", "federated"].some((mode) => mode === at(networkIn(home), ["mode"]));
+}
+
+/** The data port of each cluster's first node, by cluster name. Earlier versions had none. */
+export function localEndpoints(home: string): ReadonlyMap<string, string> {
+  const clusters = at(networkIn(home), ["clusters"]);
+  const pairs = (Array.isArray(clusters) ? clusters : []).flatMap((cluster) => {
+    const [name, etcd] = [at(cluster, ["name"]), at(cluster, ["nodes", "0", "etcd"])];
+    return typeof etcd === "string" ? [[String(name), etcd] as const] : [];
+  });
+  return new Map(pairs);
+}
+
+function networkIn(home: string): unknown {
+  const path = join(home, "network.json");
+  return existsSync(path) ? parseJson(readInputFile(path), path) : undefined;
 }
 
 function at(value: unknown, names: readonly string[]): unknown {

@@ -11,6 +11,11 @@ import { guarded } from "./guards.ts";
 import { etcdLimits as limits } from "./limits.ts";
 import { authMethods } from "./services/auth.ts";
 import { bulkMethods } from "./services/bulk.ts";
+import {
+  discoveryMethods,
+  statusOfLinkError,
+  type ClusterDirectory,
+} from "./services/discovery.ts";
 import { electionMethods } from "./services/election.ts";
 import { grantMethods } from "./services/grants.ts";
 import { healthMethods } from "./services/health.ts";
@@ -27,6 +32,8 @@ import { watchMethods } from "./services/watch.ts";
 export interface EtcdServerOptions {
   readonly backend: ClusterBackend;
   readonly replicator?: Replicator;
+  /** Resolves once the cluster has its identity. */
+  readonly directory?: Promise<ClusterDirectory>;
   readonly host: string;
   /** Zero for any that is free. */
   readonly port: number;
@@ -46,14 +53,14 @@ export interface EtcdServer {
 }
 
 export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
-  const { backend, replicator, hostNames = [], ...listener } = options;
+  const { backend, replicator, hostNames = [], directory, ...listener } = options;
   const door = new ClusterHandler({ backend, replicator, nowSecond });
   return new GrpcServer({
     ...listener,
-    methods: guarded(methodsOf(door), door),
+    methods: guarded(methodsOf(door, directory), door),
     http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
     messageBytesMax: limits.messageBytesMax,
-    statusOf: (error) => (error instanceof ClusterError ? error : undefined),
+    statusOf: (error) => (error instanceof ClusterError ? error : statusOfLinkError(error)),
   });
 }
 
@@ -62,7 +69,7 @@ export function dataPortMethods(backend: ClusterBackend): Methods {
   return methodsOf(new ClusterHandler({ backend, nowSecond }));
 }
 
-function methodsOf(door: ClusterHandler): Methods {
+function methodsOf(door: ClusterHandler, directory?: Promise<ClusterDirectory>): Methods {
   return {
     ...keyValueMethods(door),
     ...watchMethods(door),
@@ -77,6 +84,7 @@ function methodsOf(door: ClusterHandler): Methods {
     ...bulkMethods(door),
     ...partitionMethods(door),
     ...grantMethods(door),
+    ...discoveryMethods(door, directory),
     ...replicationMethods(door),
   };
 }

@@ -86,7 +86,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const tls = tlsFrom(config);
   const self = await peerIdFromSecretKey(order.secretKey);
   const hostNames = hostNamesOf(config, self);
-  const served = { backend: member, replicator };
+  const served = { backend: member, replicator, directory: federation.directory };
   const server = createEtcdServer({ ...served, host, port, hostNames, ...tls, log });
   await listenAt(config.listen, server);
   const clientUrls = clientUrlsOf(config, { self, host, port: server.address.port });

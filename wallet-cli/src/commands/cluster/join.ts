@@ -1,7 +1,7 @@
-/** `pyralog cluster list | show | join | leave`: who runs which cluster. */
+/** `pyralog cluster show | join | leave`: who runs which cluster. */
 import { membershipWires } from "@pyralog/governance/membership";
-import { fetchAdmission, fetchClusters } from "#client";
-import { plain, tableFromRows } from "#render";
+import { fetchClusters } from "#client";
+import { plain } from "#render";
 import type { Context } from "../context.ts";
 import { findOperator, operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
@@ -10,37 +10,15 @@ const statuses: ReadonlyMap<number, string> = new Map(
   Object.entries(membershipWires.clusterStatus).map(([name, status]) => [status, name]),
 );
 
-function clusterJson(cluster: membershipWires.Cluster): {
+export function statusOf(cluster: membershipWires.Cluster): string {
+  return statuses.get(cluster.status) ?? "unknown";
+}
+
+export function clusterJson(cluster: membershipWires.Cluster): {
   readonly [name: string]: string | readonly string[];
 } {
   const { operator, name, region, endpoints, version, agent } = cluster;
-  const status = statuses.get(cluster.status) ?? "unknown";
-  return { operator, name, region, endpoints, version, status, agent };
-}
-
-export async function listClusters(context: Context): Promise<void> {
-  await context.chain();
-  const [clusters, admission] = await Promise.all([
-    fetchClusters(context.rpc),
-    fetchAdmission(context.rpc),
-  ]);
-  const rule =
-    admission === "open" ? "Open: stake suffices to validate." : "A vote admits each cluster.";
-  context.output.answer({
-    json: { admission, clusters: clusters.map(clusterJson) },
-    text: [
-      tableFromRows(
-        ["cluster", "status", "region", "operator"],
-        clusters.map(({ name, status, region, operator }) => [
-          plain(name).slice(0, 20),
-          statuses.get(status) ?? "unknown",
-          plain(region).slice(0, 12),
-          operator.length > 24 ? `${operator.slice(0, 16)}…${operator.slice(-4)}` : operator,
-        ]),
-      ),
-      rule,
-    ].join("\n"),
-  });
+  return { operator, name, region, endpoints, version, status: statusOf(cluster), agent };
 }
 
 export async function showCluster(context: Context, text: string): Promise<void> {

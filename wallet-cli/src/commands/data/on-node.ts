@@ -3,7 +3,7 @@ import { createSecureContext } from "node:tls";
 import { DataNode } from "#client";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
-import { findLocalNetwork } from "../local-network.ts";
+import { localEndpoints } from "../local-network.ts";
 import { newPasswordFromFile } from "../password-file.ts";
 import { explained } from "./remedies.ts";
 
@@ -15,6 +15,8 @@ export interface DataPlace {
   readonly certFile?: string | undefined;
   readonly keyFile?: string | undefined;
   readonly user?: string | undefined;
+  /** In place of `--password-file`. */
+  readonly passwordFile?: string | undefined;
   /** Of `user`; otherwise read from `--password-file`, or asked for. */
   readonly password?: string | undefined;
 }
@@ -37,14 +39,15 @@ export async function onNode<Value>(
   },
 ): Promise<Value> {
   const { place, work } = options;
-  const written = place.endpoint ?? findLocalNetwork(context.home)?.etcd ?? endpointDefault;
+  const written =
+    place.endpoint ?? [...localEndpoints(context.home).values()][0] ?? endpointDefault;
   const addresses = written.split(",").map((text) => addressFrom(text, place));
   const { user: name } = place;
   // Asked for first: a server closes a connection that stays idle while the user types.
   const user =
     name === undefined
       ? undefined
-      : { name, password: place.password ?? (await passwordOf(context, name)) };
+      : { name, password: place.password ?? (await passwordOf(context, place)) };
   const connection = {
     node: await connect(addresses, place),
     async reconnect(): Promise<void> {
@@ -115,8 +118,8 @@ function contentOf(option: string, path: string | undefined): Buffer | undefined
   }
 }
 
-function passwordOf({ options, prompter }: Context, user: string): Promise<string> {
-  const { passwordFile } = options;
+function passwordOf({ options, prompter }: Context, place: DataPlace): Promise<string> {
+  const { user, passwordFile = options.passwordFile } = place;
   if (passwordFile !== undefined) return Promise.resolve(newPasswordFromFile(passwordFile));
   return prompter.secret(`Password of ${user}`);
 }
