@@ -1,0 +1,100 @@
+/** Writes to one store, and the times at which another shows them. */
+import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { framed, GrpcClient } from "@pyralog/grpc";
+import { Client, messagesOf } from "../cluster/client.ts";
+
+const value = new Uint8Array(100).fill(7);
+
+const methods = {
+  put: {
+    path: "/etcdserverpb.KV/Put",
+    request: etcd.putRequestWire,
+    response: etcd.putResponseWire,
+  },
+  compact: {
+    path: "/etcdserverpb.KV/Compact",
+    request: etcd.compactionRequestWire,
+    response: etcd.compactionResponseWire,
+  },
+};
+
+export interface Writes {
+  readonly count: number;
+  /** Puts in one request. */
+  readonly together: number;
+  readonly keyOf: (index: number) => string;
+}
+
+export class Endpoint {
+  readonly #load: Client;
+  readonly #calls: GrpcClient;
+
+  constructor(address: string) {
+    this.#load = new Client([`http://${address}`]);
+    this.#calls = new GrpcClient({ url: `http://${address}` });
+  }
+
+  /** @returns the revision */
+  async put(key: string): Promise<bigint> {
+    return (await this.#calls.call(methods.put, putOf(key))).header?.revision ?? 0n;
+  }
+
+  async compact(): Promise<void> {
+    await this.#calls.call(methods.compact, { revision: await this.put("mark"), physical: true });
+  }
+
+  /** As fast as the store takes them. */
+  write({ count, together, keyOf }: Writes): Promise<void> {
+    if (together === 1) {
+      const request = (index: number): Uint8Array =>
+        framed(etcd.putRequestWire.encode(putOf(keyOf(index))));
+      return this.#load.callAll({ path: methods.put.path, count, request });
+    }
+    const request = (index: number): Uint8Array => {
+      const success = Array.from({ length: together }, (_, within) => ({
+        ...etcd.requestOpWire.empty(),
+        requestPut: putOf(keyOf(index * together + within)),
+      }));
+      return framed(etcd.txnRequestWire.encode({ ...etcd.txnRequestWire.empty(), success }));
+    };
+    return this.#load.callAll({ path: "/etcdserverpb.KV/Txn", count: count / together, request });
+  }
+
+  /** Resolves once the watch stands; `arrived` then resolves with the time of each key. */
+  async watch(
+    prefix: string,
+    count: number,
+  ): Promise<{ readonly arrived: Promise<ReadonlyMap<string, number>> }> {
+    const range = { key: bytesFromText(prefix), rangeEnd: bytesFromText(`${prefix}~`) };
+    const createRequest = { ...etcd.watchCreateRequestWire.empty(), ...range };
+    const stream = this.#load.open("/etcdserverpb.Watch/Watch");
+    stream.write(
+      framed(etcd.watchRequestWire.encode({ ...etcd.watchRequestWire.empty(), createRequest })),
+    );
+    const messages = messagesOf(stream);
+    await messages.next();
+    const collect = async (): Promise<ReadonlyMap<string, number>> => {
+      const arrivedMs = new Map<string, number>();
+      for await (const message of messages) {
+        const nowMs = performance.now();
+        for (const { kv } of etcd.watchResponseWire.decode(message).events) {
+          if (kv !== undefined) arrivedMs.set(textFromBytes(kv.key), nowMs);
+        }
+        if (arrivedMs.size >= count) break;
+      }
+      stream.close();
+      return arrivedMs;
+    };
+    return { arrived: collect() };
+  }
+
+  close(): void {
+    this.#load.close();
+    this.#calls.close();
+  }
+}
+
+function putOf(key: string): etcd.PutRequest {
+  return { ...etcd.putRequestWire.empty(), key: bytesFromText(key), value };
+}
