@@ -20,11 +20,12 @@ const init = program
   .description("create a node's home: settings, keys and a genesis file")
   .option("--chain-id <id>", "start a new chain with this node as its only validator")
   .option("--genesis <file>", "join the chain of this genesis file")
+  .option("--mode <mode>", "single, federated or network (default); moves an existing home on")
   .option("--json", "print one JSON object");
 const initSettings = verbs.settingFlags(init);
 init.action(async (moniker: string | undefined, own: verbs.InitOptions) => {
   const settings = initSettings();
-  print(await verbs.init({ ...own, home: home(), moniker: moniker ?? "node", settings }));
+  print(await verbs.init({ ...own, home: home(), moniker, settings }));
 });
 
 verbs.defineJoin(program, shell);

@@ -6,7 +6,7 @@ export function validateConfig(home: string): string {
   const sources = { home, environment: process.env };
   if (!hasChain(sources)) {
     const { mode } = loadDataNode(sources).config.general;
-    return `${home}: ${settingsListed().length} settings of the mode ${mode} and the node key are right`;
+    return `${home}: the settings of the mode ${mode} and the node key are right`;
   }
   const { setup, mistakes } = checkNode({ ...sources, checkGenesis });
   const [first, ...rest] = mistakes;

@@ -28,7 +28,7 @@ export function settingFlags(command: Command, { isListed = false } = {}): () =>
   const flags = settingsListed().map(({ place, setting }) => {
     const key = settingKey(place, setting.name);
     const option = new Option(`--${key} <value>`, setting.about).hideHelp(!isListed);
-    command.addOption(option);
+    if (!command.options.some(({ long }) => long === option.long)) command.addOption(option);
     return { key, name: option.attributeName() };
   });
   if (!isListed) {

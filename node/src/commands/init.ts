@@ -13,16 +13,19 @@ import {
   orThrow,
   overridesFromTexts,
   replaceFile,
+  savedSetting,
   saveSettings,
   type SettingTexts,
+  type ValidatorKey,
 } from "#config";
 import { problemInGenesis, readGenesisFile } from "./genesis-file.ts";
 import { foundChain, type FoundedChain } from "./genesis/founder.ts";
+import { addChain, initWithoutChain, isBefore, keysIn, refuseChainFlags } from "./init-mode.ts";
 import { peersWith } from "./peers-with.ts";
 
 export interface InitOptions {
   readonly home: string;
-  readonly moniker: string;
+  readonly moniker?: string | undefined;
   /** The id of a new chain. */
   readonly chainId?: string;
   /** The path of a genesis file to take over, with the upgrades.json beside it. */
@@ -36,21 +39,48 @@ const chainIdDefault = "pyralog-1";
 
 /** @throws ConfigError, CommandError; nothing is written then. */
 export async function init(options: InitOptions): Promise<string> {
-  const { home, moniker, genesis: file, chainId = chainIdDefault } = options;
-  const settings = overridesFromTexts(home, { moniker, ...options.settings });
-  const [nodeKey, validatorKey] = [createNodeKey(), createValidatorKey()];
-  const name = String(settings["moniker"]);
-  const founded = file === undefined ? foundChain({ chainId, name, key: validatorKey }) : undefined;
-  const genesis = founded?.genesis ?? readGenesisFile(file ?? "", `--genesis ${file}`);
-  const problem = problemInGenesis(genesis);
-  if (problem !== undefined) {
-    const where = file === undefined ? "--chain-id" : `--genesis ${file}`;
-    throw new CommandError({ code: "GENESIS_UNUSABLE", message: `${where}: ${problem}` });
+  const { home, moniker } = options;
+  const texts = { ...(moniker === undefined ? {} : { moniker }), ...options.settings };
+  const settings = overridesFromTexts(home, texts);
+  const mode = options.settings?.["mode"];
+  if (mode !== undefined && mode !== "network") {
+    refuseChainFlags(options);
+    return initWithoutChain({ ...options, settings: texts });
   }
-  const upgrades = upgradesBeside(file);
-  await createHome({ home, nodeKey, validatorKey, genesis, upgrades, settings });
+  const isGrowing = isBefore(home, mode);
+  const keys = isGrowing
+    ? keysIn(home)
+    : { nodeKey: createNodeKey(), validatorKey: createValidatorKey() };
+  const name = String(settings["moniker"] ?? (isGrowing ? savedSetting(home, "moniker") : "node"));
+  const { genesis, founded } = genesisOf(options, { name, key: keys.validatorKey });
+  const upgrades = upgradesBeside(options.genesis);
+  if (isGrowing) addChain(home, { genesis, upgrades, settings: texts });
+  else await createHome({ home, ...keys, genesis, upgrades, settings });
   saveSettings(home, { "p2p.persistent_peers": peersWith(home, genesisPeers(genesis)).join(",") });
   const founder = founded === undefined ? undefined : saveFounder(home, founded);
+  return describeHome(options, { ...keys, founder });
+}
+
+function genesisOf(
+  { genesis: file, chainId = chainIdDefault }: InitOptions,
+  validator: { readonly name: string; readonly key: ValidatorKey },
+): { readonly genesis: string; readonly founded: FoundedChain | undefined } {
+  const founded = file === undefined ? foundChain({ chainId, ...validator }) : undefined;
+  const genesis = founded?.genesis ?? readGenesisFile(file ?? "", `--genesis ${file}`);
+  const problem = problemInGenesis(genesis);
+  if (problem === undefined) return { genesis, founded };
+  const where = file === undefined ? "--chain-id" : `--genesis ${file}`;
+  throw new CommandError({ code: "GENESIS_UNUSABLE", message: `${where}: ${problem}` });
+}
+
+function describeHome(
+  options: InitOptions,
+  made: ReturnType<typeof keysIn> & {
+    readonly founder: ReturnType<typeof saveFounder> | undefined;
+  },
+): string {
+  const { home } = options;
+  const { nodeKey, validatorKey, founder } = made;
   const validator = hexFromBytes(validatorKey.address).toUpperCase();
   if (options.json === true) {
     return JSON.stringify({ home, nodeId: nodeKey.peerId, validator, founder });

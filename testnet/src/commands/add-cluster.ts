@@ -5,7 +5,13 @@ import { base64FromBytes } from "@pyralog/chain/base";
 import { ConfigError, homePaths, loadValidatorKey } from "@pyralog/node/config";
 import { showAgent } from "@pyralog/node/commands";
 import { createRpc, fetchAdmission } from "@pyralog/wallet-cli/client";
-import { NetworkError, sendOrder, type NetworkCluster, type NetworkFile } from "#processes";
+import {
+  hasChain,
+  NetworkError,
+  sendOrder,
+  type NetworkCluster,
+  type NetworkFile,
+} from "#processes";
 import { payFromFaucet } from "./faucet.ts";
 import { operatorOf, validatorAddressOf } from "./operators.ts";
 import { runningNetworkIn } from "./running-network.ts";
@@ -17,7 +23,11 @@ const stake = 40_000;
 
 /** @throws NetworkError, and what the wallet throws when the operator cannot be paid. */
 export async function addCluster(home: string): Promise<string> {
-  const { control, clusters } = runningNetworkIn(home);
+  const { control, clusters, ...running } = runningNetworkIn(home);
+  if (!hasChain(running)) {
+    const added = await sendOrder(control, { order: "add-cluster", node: "" });
+    return `${added} runs; share keys with it by \`npx pyralog replica add\``;
+  }
   // A chain that cannot say it has no clusters to join yet: nothing is made then.
   const admission = await fetchAdmission(createRpc(clusters[0]?.nodes[0]?.rpc ?? ""));
   const node = await sendOrder(control, { order: "add-cluster", node: "" });

@@ -7,12 +7,14 @@ import { loadCrypto } from "@pyralog/wallet-cli/keystore";
 import {
   basePortDefault,
   findPorts,
+  hasChain,
   loadNetworkFile,
   NetworkError,
   observeNodes,
 } from "#processes";
 import { isNewEnough } from "../../../bin/launch.js";
-import { nodesIn } from "./running-network.ts";
+import { nameOf, nodesIn } from "./running-network.ts";
+import { silentIn } from "./without-chain.ts";
 
 interface Finding {
   readonly about: string;
@@ -84,13 +86,16 @@ async function network(home: string): Promise<readonly Finding[]> {
   const file = loadNetworkFile(home);
   if (file === undefined) return [{ about: "network", isRight: true, text: `none in ${home} yet` }];
   if (file.pid === null) {
-    return [{ about: "network", isRight: true, text: `${file.chainId} is stopped` }];
+    return [{ about: "network", isRight: true, text: `${nameOf(file)} is stopped` }];
   }
-  const views = await observeNodes(nodesIn(file));
-  const silent = views.filter(({ height }) => height === undefined).map(({ name }) => name);
+  const silent = hasChain(file)
+    ? (await observeNodes(nodesIn(file)))
+        .filter(({ height }) => height === undefined)
+        .map(({ name }) => name)
+    : await silentIn(file);
   const isRight = silent.length === 0;
   const text = isRight
-    ? `${file.chainId} runs, every node answers`
+    ? `${nameOf(file)} runs, every node answers`
     : `silent: ${silent.join(", ")}; bring one back with ` +
       `\`npx pyralog-testnet restart ${silent[0] ?? ""}\``;
   return [{ about: "network", isRight, text }];

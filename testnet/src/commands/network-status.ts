@@ -1,10 +1,18 @@
 import { tableFromRows } from "@pyralog/wallet-cli/render";
-import { observeNodes, type NetworkFile, type NetworkNode, type NodeView } from "#processes";
-import { networkIn, nodesIn } from "./running-network.ts";
+import {
+  hasChain,
+  observeNodes,
+  type NetworkFile,
+  type NetworkNode,
+  type NodeView,
+} from "#processes";
+import { nameOf, networkIn, nodesIn } from "./running-network.ts";
+import { dataStatusOf } from "./without-chain.ts";
 
 /** One row a node: whether it runs, how high it is, whom it sees. */
 export async function showNetworkStatus(home: string): Promise<string> {
   const network = networkIn(home);
+  if (!hasChain(network)) return `${headOf(network)}\n${await dataStatusOf(network)}`;
   const nodes = nodesIn(network);
   const views = await observeNodes(nodes);
   const rows = nodes.map((node) =>
@@ -19,7 +27,9 @@ export async function showNetworkStatus(home: string): Promise<string> {
   ].join("\n");
 }
 
-function headOf({ chainId, pid }: NetworkFile): string {
+function headOf(network: NetworkFile): string {
+  const { pid } = network;
+  const chainId = nameOf(network);
   return pid === null
     ? `${chainId} is stopped; start it with \`npx pyralog-testnet start\``
     : `${chainId} runs in process ${pid}`;

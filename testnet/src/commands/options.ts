@@ -2,9 +2,11 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import { modes, type Mode } from "@pyralog/node/config";
 import { basePortDefault, clustersMax, NetworkError, nodesPerCluster } from "#processes";
 
 export interface StartFlags {
+  readonly mode?: string;
   readonly clusters?: string;
   readonly nodes?: string;
   readonly home: string;
@@ -15,6 +17,7 @@ export interface StartFlags {
 }
 
 export interface StartOptions {
+  readonly mode?: Mode;
   readonly clusters: number | undefined;
   readonly nodes: number | undefined;
   readonly home: string;
@@ -32,6 +35,7 @@ const portMax = 65_535 - 10 * clustersMax;
 export function startOptionsFrom(flags: StartFlags): StartOptions {
   const { clusters, nodes, genesis } = flags;
   return {
+    ...(flags.mode === undefined ? {} : { mode: modeFrom(flags.mode) }),
     clusters:
       clusters === undefined
         ? undefined
@@ -77,4 +81,11 @@ function nodesFrom(text: string): number {
     code: "OPTION_INVALID",
     message: `--nodes ${text} cannot be; a cluster has ${nodesPerCluster.join(", ")} machines`,
   });
+}
+
+function modeFrom(text: string): Mode {
+  const mode = modes.find((known) => known === text);
+  if (mode !== undefined) return mode;
+  const message = `--mode ${text} cannot be; write one of ${modes.join(", ")}`;
+  throw new NetworkError({ code: "OPTION_INVALID", message });
 }

@@ -22,6 +22,10 @@ export function runningNetworkIn(home: string): NetworkFile {
   });
 }
 
+export function nameOf({ mode, chainId }: NetworkFile): string {
+  return chainId === "" ? `the ${mode} deployment` : chainId;
+}
+
 export function nodesIn(network: NetworkFile): readonly NetworkNode[] {
   return network.clusters.flatMap((cluster) => cluster.nodes);
 }

@@ -8,6 +8,7 @@ import { Command } from "commander";
 import { unblockStdio } from "@pyralog/node/log";
 import {
   explainDisk,
+  hasChain,
   lastLogLine,
   logPath,
   NetworkError,
@@ -23,6 +24,7 @@ import { basePortText, startOptionsFrom, type StartFlags, type StartOptions } fr
 import { screenFrom } from "./screen.ts";
 import { statusLineFrom } from "./status-line.ts";
 import { StopSignal } from "./stop-signal.ts";
+import { dataLineOf, dataReadyEvent, dataScreenFrom } from "./without-chain.ts";
 
 const lineIntervalMs = 1000;
 const logIntervalMs = 10_000;
@@ -34,6 +36,7 @@ export function startCommand(home: () => string): Command {
   return new Command("start")
     .description("run a local network until Ctrl-C")
     .configureHelp({ showGlobalOptions: true })
+    .option("--mode <mode>", "single, federated (both without a chain) or network (default)")
     .option("--clusters <n>", "validators, one cluster each, 1 to 16 (default: 4)")
     .option("--nodes <n>", "machines per cluster: 1, 3 or 5 (default: 1)")
     .option("--reset", "discard the network and start one with a new chain id")
@@ -93,7 +96,9 @@ function sayUpgrade({ name, height }: Session["upgrades"][number]): void {
 
 async function announce(session: Session, options: StartOptions): Promise<void> {
   const network = session.network();
-  if (options.json) return event(readyEvent(session));
+  if (options.json) return event(hasChain(network) ? readyEvent(session) : dataReadyEvent(network));
+  if (!hasChain(network))
+    return void process.stdout.write(`${dataScreenFrom(network, options.home)}\n`);
   const [views, balances] = await Promise.all([
     observeNodes(nodesOf(session)),
     fundedBalances(network).catch(() => new Map<string, string>()),
@@ -103,8 +108,8 @@ async function announce(session: Session, options: StartOptions): Promise<void> 
 
 /** Programs rely on it: fields are added, never changed. The phrases are of worthless accounts. */
 function readyEvent(session: Session): object {
-  const { chainId, prefix, denom, clusters } = session.network();
-  return { event: "ready", chainId, prefix, denom, clusters, accounts: session.accounts };
+  const { mode, chainId, prefix, denom, clusters } = session.network();
+  return { event: "ready", mode, chainId, prefix, denom, clusters, accounts: session.accounts };
 }
 
 function failedEvent(error: unknown): object {
@@ -133,6 +138,7 @@ function showLine(line: string, isTerminal: boolean): void {
 }
 
 async function statusLine(session: Session): Promise<string> {
+  if (!hasChain(session.network())) return dataLineOf(session.network());
   const nodes = nodesOf(session);
   const views = await observeNodes(nodes);
   const best = views.reduce<NodeView | undefined>(

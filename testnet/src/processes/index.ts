@@ -12,6 +12,7 @@ export { lastLogLine } from "./last-log-line.ts";
 export { logPath, readLogEnd } from "./log-file.ts";
 export { openLocalNetwork, type LocalNetwork } from "./local-network.ts";
 export {
+  hasChain,
   loadNetworkFile,
   type NetworkCluster,
   type NetworkFile,
@@ -32,3 +33,4 @@ export {
 export { findPorts } from "./ports.ts";
 export { Session, type SessionOptions } from "./session.ts";
 export { Yardstick } from "./yardstick.ts";
+export { isServing } from "./serving-nodes.ts";

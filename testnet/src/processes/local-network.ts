@@ -1,16 +1,14 @@
 /** Makes the homes of a local network, or opens those that are there. */
-import { appendFileSync, mkdirSync, readFileSync, rmSync } from "node:fs";
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
-import { ChainError, defined, textFromFile } from "@pyralog/chain/base";
+import { ChainError, textFromFile } from "@pyralog/chain/base";
 import {
   ConfigError,
-  createAgentKey,
-  createHome,
-  createNodeKey,
-  createValidatorKey,
   homePaths,
   loadNodeKey,
+  modes,
   nodesOfNetworkHome,
+  type Mode,
 } from "@pyralog/node/config";
 import type { Upgrade } from "@pyralog/chain/execution";
 import { addAgentKeys } from "./agent-keys.ts";
@@ -35,9 +33,11 @@ import type { JsonValue } from "./merge-patch.ts";
 import { loadNetworkFile, networkPath, type NetworkFile } from "./network-file.ts";
 import { NetworkError } from "./network-error.ts";
 import { planUpgrades } from "./plan-upgrade.ts";
-import { basePortDefault, placeOf, planNodes, settingsOf } from "./plan.ts";
+import { basePortDefault, placeOf, planNamed, planNodes } from "./plan.ts";
+import { planHomes, sequencerName, writeHomes, type PlannedHome } from "./planned-homes.ts";
 
 export interface LocalNetwork extends LocalChain {
+  readonly mode: Mode;
   readonly clusters: number;
   /** How many machines each cluster was made with. */
   readonly nodesPerCluster: number;
@@ -52,6 +52,8 @@ export interface LocalNetwork extends LocalChain {
 
 export interface NetworkOptions {
   readonly home: string;
+  /** By default the present one, or `network`. A later mode keeps the clusters' data. */
+  readonly mode?: Mode | undefined;
   /** Nothing: as many as there are, or four. */
   readonly clusters: number | undefined;
   /** Machines per cluster. Nothing: as many as there are, or one. */
@@ -64,49 +66,96 @@ export interface NetworkOptions {
 }
 
 const clustersDefault = 4;
-/** The wallet asks this node by default. */
-const sequencerName = "c0n0";
+const noChain: LocalChain = { chainId: "", prefix: "", denom: "" };
 
-/** @throws NetworkError `NETWORK_DIFFERS`, `GENESIS_PATCH_INVALID` */
+/** @throws NetworkError `NETWORK_DIFFERS`, `GENESIS_PATCH_INVALID`, `OPTION_INVALID` */
 export async function openLocalNetwork(options: NetworkOptions): Promise<LocalNetwork> {
   const { home } = options;
   const nodes = nodesOfNetworkHome(home);
-  if (nodes.length === 0) return createLocalNetwork(options, 1);
-  const genesis = textFromFile(readFileSync(homePaths(join(home, "c0n0")).genesis));
-  const chain = chainFromGenesis(genesis);
-  if (options.reset) return createLocalNetwork(options, numberOf(chain.chainId) + 1);
-  const made = madeNetwork(home);
+  if (nodes.length === 0) return createLocalNetwork(options, { number: 1, kept: [] });
+  const path = homePaths(join(home, "c0n0")).genesis;
+  const genesis = existsSync(path) ? textFromFile(readFileSync(path)) : undefined;
+  const chain = genesis === undefined ? noChain : chainFromGenesis(genesis);
+  if (options.reset)
+    return createLocalNetwork(options, { number: numberOf(chain.chainId) + 1, kept: [] });
+  const { mode = "network", nodesPerCluster = 1 } = madeNetwork(home);
   const clusters = new Set(nodes.map((name) => placeOf(name).cluster)).size;
-  const shape = { clusters, first: validatorsIn(genesis), nodes: made.nodesPerCluster ?? 1 };
+  const first = genesis === undefined ? clusters : validatorsIn(genesis);
+  const shape = { mode, clusters, first, nodes: nodesPerCluster };
+  if (isGrowing(options, shape)) {
+    const grown = {
+      clusters: options.clusters ?? (mode === "single" ? clustersDefault : clusters),
+    };
+    return createLocalNetwork(
+      { ...options, ...grown, nodes: nodesPerCluster },
+      { number: 1, kept: nodes },
+    );
+  }
   refuseOtherShape(options, shape);
+  const peerIds = new Map(nodes.map((name) => [name, peerIdIn(join(home, name))]));
+  const opened = { ...chain, mode, clusters, nodesPerCluster, peerIds, fresh: false };
+  if (mode !== "network") return { ...opened, upgrades: [], accounts: [] };
   addAgentKeys(home);
   addSequencer(home);
-  return {
-    ...chain,
-    upgrades: planUpgrades(home),
-    clusters,
-    nodesPerCluster: shape.nodes,
-    accounts: loadDevAccounts(home),
-    peerIds: new Map(nodes.map((name) => [name, peerIdIn(join(home, name))])),
-    fresh: false,
-  };
+  return { ...opened, upgrades: planUpgrades(home), accounts: loadDevAccounts(home) };
+}
+
+/** Whether a later mode is asked for, with all the clusters and machines that there are. */
+function isGrowing(options: NetworkOptions, has: Shape): boolean {
+  const { mode = has.mode, clusters = has.clusters, nodes = has.nodes } = options;
+  const isLater = modes.indexOf(mode) > modes.indexOf(has.mode);
+  return isLater && clusters >= has.clusters && nodes === has.nodes;
 }
 
 /** Keys and genesis are made and judged before the first file is written or removed. */
-async function createLocalNetwork(options: NetworkOptions, number: number): Promise<LocalNetwork> {
-  const { home, clusters = clustersDefault, nodes: machines = 1 } = options;
+async function createLocalNetwork(
+  options: NetworkOptions,
+  { number, kept }: { readonly number: number; readonly kept: readonly string[] },
+): Promise<LocalNetwork> {
+  const { home, mode = "network", nodes: machines = 1 } = options;
+  const { clusters = mode === "single" ? 1 : clustersDefault } = options;
+  refuseWithoutChain({ ...options, mode, clusters });
+  const shape = { home, clusters, nodes: machines, basePort: basePortDefault };
+  const names = [...new Set([...kept, ...planNodes(shape).map(({ name }) => name)])];
+  const nodes = planHomes(planNamed({ ...shape, names }), kept);
+  const { chain, accounts, genesis } =
+    mode === "network"
+      ? await createChain(options, { number, clusters, nodes })
+      : { chain: noChain, accounts: [], genesis: undefined };
+  if (kept.length === 0) clearNetwork(home);
+  mkdirSync(home, { recursive: true });
+  await writeHomes(nodes, { mode, genesis });
+  if (genesis !== undefined) {
+    saveDevAccounts(home, accounts);
+    await foundFailover(nodes);
+  }
+  return {
+    ...chain,
+    mode,
+    clusters,
+    nodesPerCluster: machines,
+    accounts,
+    peerIds: new Map(nodes.map(({ name, peerId }) => [name, peerId])),
+    upgrades: [],
+    fresh: true,
+  };
+}
+
+async function createChain(
+  options: NetworkOptions,
+  {
+    number,
+    clusters,
+    nodes,
+  }: { readonly number: number; readonly clusters: number; readonly nodes: readonly PlannedHome[] },
+): Promise<{
+  readonly chain: LocalChain;
+  readonly accounts: readonly DevAccount[];
+  readonly genesis: string;
+}> {
   const patch = patchOf(options);
   const chain = chainFromPatch(patch, number);
   const accounts = await createDevAccounts({ clusters, prefix: chain.prefix });
-  const shape = { home, clusters, nodes: machines, basePort: basePortDefault };
-  const agentKeys = Array.from({ length: clusters }, createAgentKey);
-  const validatorKeys = Array.from({ length: clusters }, createValidatorKey);
-  const nodes = planNodes(shape).map((plan) => {
-    const nodeKey = createNodeKey();
-    const agentKey = defined(agentKeys[placeOf(plan.name).cluster], "each cluster has an agent");
-    const validatorKey = defined(validatorKeys[placeOf(plan.name).cluster], "and one validator");
-    return { ...plan, nodeKey, agentKey, validatorKey, peerId: nodeKey.peerId };
-  });
   const genesis = localGenesis({
     chain,
     time: new Date().toISOString(),
@@ -121,33 +170,18 @@ async function createLocalNetwork(options: NetworkOptions, number: number): Prom
     patch,
     ...(options.sections === undefined ? {} : { sections: options.sections }),
   });
-  clearNetwork(home);
-  mkdirSync(home, { recursive: true });
-  saveDevAccounts(home, accounts);
-  for (const node of nodes) {
-    await createHome({
-      home: node.home,
-      nodeKey: node.nodeKey,
-      validatorKey: node.validatorKey,
-      agentKey: node.agentKey,
-      genesis,
-      settings: {
-        moniker: node.name,
-        "rollup.sequencer": node.name === sequencerName,
-        ...settingsOf(node, nodes),
-      },
-    });
+  return { chain, accounts, genesis };
+}
+
+function refuseWithoutChain({ mode, clusters, genesisPatch }: NetworkOptions): void {
+  if (mode === "single" && clusters !== 1) {
+    const message = "--mode single has one cluster; leave --clusters out, or use --mode federated";
+    throw new NetworkError({ code: "OPTION_INVALID", message });
   }
-  await foundFailover(nodes);
-  return {
-    ...chain,
-    clusters,
-    nodesPerCluster: machines,
-    accounts,
-    peerIds: new Map(nodes.map(({ name, peerId }) => [name, peerId])),
-    upgrades: [],
-    fresh: true,
-  };
+  if (mode !== "network" && genesisPatch !== undefined) {
+    const message = `--mode ${mode} has no chain; leave --genesis out`;
+    throw new NetworkError({ code: "OPTION_INVALID", message });
+  }
 }
 
 /** A network that an earlier version made has no such section yet. */
@@ -190,6 +224,7 @@ function numberOf(chainId: string): number {
 }
 
 interface Shape {
+  readonly mode: Mode;
   readonly clusters: number;
   /** With how many clusters it was made. */
   readonly first: number;
@@ -216,6 +251,7 @@ function differenceOf(options: NetworkOptions, has: Shape): string | undefined {
     return `it has ${has.clusters} clusters, not ${clusters}`;
   }
   if (nodes !== has.nodes) return `its clusters have ${has.nodes} nodes each, not ${nodes}`;
+  if ((options.mode ?? has.mode) !== has.mode) return `its mode is ${has.mode}`;
   return genesisPatch === undefined ? undefined : "its genesis is made already";
 }
 

@@ -4,6 +4,7 @@
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { Mode } from "@pyralog/node/config";
 
 export interface NetworkNode {
   readonly name: string;
@@ -17,6 +18,8 @@ export interface NetworkNode {
   readonly etcd: string;
   /** Ethereum's JSON-RPC; absent where an earlier version wrote the file. */
   readonly ethereum?: string;
+  /** `NODE_ID@HOST:PORT` as a seed; absent where an earlier version wrote the file. */
+  readonly federation?: string;
 }
 
 export interface NetworkCluster {
@@ -33,6 +36,8 @@ interface NetworkAccount {
 }
 
 export interface NetworkFile {
+  /** `network` where it is absent. In the other modes, all that is about the chain is empty. */
+  readonly mode?: Mode;
   readonly chainId: string;
   readonly prefix: string;
   readonly denom: string;
@@ -44,6 +49,10 @@ export interface NetworkFile {
   readonly nodesPerCluster?: number;
   readonly clusters: readonly NetworkCluster[];
   readonly accounts: readonly NetworkAccount[];
+}
+
+export function hasChain({ mode = "network" }: Pick<NetworkFile, "mode">): boolean {
+  return mode === "network";
 }
 
 export function networkPath(home: string): string {

@@ -2,6 +2,7 @@
  * One more machine for a network that is there: a home with keys of its own, and with the genesis
  * and the upgrades that all nodes agree on. It validates nothing until its operator joins.
  */
+import type { Mode } from "@pyralog/node/config";
 import { Keystore } from "@pyralog/wallet-cli/keystore";
 import {
   createDevAccount,
@@ -15,6 +16,7 @@ import { createNodeHome, refuseTakenPorts } from "./new-home.ts";
 import { clustersMax, nodeName, placeOf, planNode, type NodeWithPeer } from "./plan.ts";
 
 interface Around {
+  readonly mode?: Mode;
   readonly home: string;
   readonly basePort: number;
   readonly prefix: string;
@@ -30,14 +32,18 @@ interface NewCluster {
 
 /** @throws NetworkError `NODE_STATE`, `PORTS_TAKEN`, `KEY_TAKEN` */
 export async function createCluster(network: Around): Promise<NewCluster> {
-  const { home, basePort, nodes } = network;
+  const { home, basePort, nodes, mode = "network" } = network;
+  if (mode === "single") {
+    const message = "the mode single has one cluster; start again with --mode federated";
+    throw new NetworkError({ code: "NODE_STATE", message });
+  }
   const [first] = nodes;
   const cluster = 1 + Math.max(...nodes.map(({ name }) => placeOf(name).cluster));
   if (first === undefined || cluster >= clustersMax) throw full();
   const name = nodeName({ cluster, machine: 0 });
   const plan = planNode({ home, name, index: nodes.length, basePort });
   await refuseTakenPorts(plan);
-  const accounts = await withOperator(network, operatorName(cluster));
+  const accounts = mode === "network" ? await withOperator(network, operatorName(cluster)) : [];
   const node = await createNodeHome(plan, { nodes });
   return { node, accounts };
 }

@@ -2,6 +2,7 @@
 import { copyFileSync, existsSync, readFileSync, renameSync, rmSync } from "node:fs";
 import { textFromFile } from "@pyralog/chain/base";
 import {
+  checkConfig,
   createHome,
   createNodeKey,
   createValidatorKey,
@@ -34,21 +35,30 @@ export async function createNodeHome(plan: NodePlan, around: Around): Promise<No
   const [from, to] = [homePaths(nodes[0]?.home ?? ""), homePaths(unfinished)];
   const nodeKey = createNodeKey();
   const node = { ...plan, peerId: nodeKey.peerId };
-  const others = nodes.filter(({ cluster }) => cluster === plan.cluster);
+  const others = nodes.filter((other) => other.cluster === plan.cluster);
   const failover = failoverAmong(others);
+  const inherited = inheritedFrom([...others, ...nodes]);
   await createHome({
     home: unfinished,
     nodeKey,
     validatorKey: failover?.validatorKey ?? createValidatorKey(),
     agentKey: agentKeyIn(others.map(({ home }) => home)),
-    genesis: textFromFile(readFileSync(from.genesis)),
-    settings: { moniker: node.name, ...settingsOf(node, nodes), ...settings },
+    genesis: inherited.mode === "network" ? textFromFile(readFileSync(from.genesis)) : undefined,
+    settings: { moniker: node.name, ...inherited, ...settingsOf(node, nodes), ...settings },
   });
   if (existsSync(from.upgrades)) copyFileSync(from.upgrades, to.upgrades);
   if (failover !== undefined) copyFileSync(failover.file, failoverPath(unfinished));
   await ready?.(node);
   renameSync(unfinished, node.home);
   return node;
+}
+
+function inheritedFrom([first]: readonly NodePlan[]): {
+  readonly mode: string;
+  readonly "cluster.token": string;
+} {
+  const { general, cluster } = checkConfig({ home: first?.home ?? "" }).config;
+  return { mode: general.mode, "cluster.token": cluster.token };
 }
 
 /** @throws NetworkError `PORTS_TAKEN` */

@@ -10,6 +10,8 @@ export interface NodePlan {
   readonly p2pPort: number;
   readonly rpcPort: number;
   readonly metricsPort: number;
+  /** Where other clusters connect, for discovery and replication. */
+  readonly federationPort: number;
   /** Where clients of the cluster's data connect, and its other members. */
   readonly dataPort: number;
   readonly raftPort: number;
@@ -24,6 +26,7 @@ export const nodesPerCluster: readonly number[] = [1, 3, 5];
 /** Ports of one node lie this close together, and the next node's this far away. */
 const portStride = 10;
 const rpcOffset = 1;
+const federationOffset = 3;
 const metricsOffset = 4;
 /** Where etcd listens, beside the usual base; both move together. */
 const dataPortDefault = 2_379;
@@ -92,6 +95,7 @@ export function planNode(options: {
     home: join(home, name),
     p2pPort: base,
     rpcPort: base + rpcOffset,
+    federationPort: base + federationOffset,
     metricsPort: base + metricsOffset,
     dataPort,
     raftPort: dataPort + 1,
@@ -107,7 +111,16 @@ export function portsOfBlock(nodes: number): number {
 export function portsOf(plan: NodePlan): readonly number[] {
   const { p2pPort, rpcPort, metricsPort, dataPort, raftPort, ethereumPort } = plan;
   const failoverPort = raftPort + failoverDefault.portOffset;
-  return [p2pPort, rpcPort, metricsPort, dataPort, raftPort, failoverPort, ethereumPort];
+  return [
+    p2pPort,
+    rpcPort,
+    metricsPort,
+    dataPort,
+    raftPort,
+    failoverPort,
+    ethereumPort,
+    plan.federationPort,
+  ];
 }
 
 export function rpcUrl(plan: NodePlan): string {
@@ -140,6 +153,13 @@ export function settingsOf(
     "p2p.laddr": `tcp://127.0.0.1:${node.p2pPort}`,
     "p2p.persistent_peers": peers
       .map(({ peerId, p2pPort }) => `${peerId}@127.0.0.1:${p2pPort}`)
+      .join(","),
+    // The list of persistent peers is complete.
+    "p2p.pex": "false",
+    "federation.laddr": `tcp://127.0.0.1:${node.federationPort}`,
+    "federation.name": node.cluster,
+    "federation.seeds": peers
+      .map(({ peerId, federationPort }) => `${peerId}@127.0.0.1:${federationPort}`)
       .join(","),
     "cluster.laddr": `tcp://127.0.0.1:${node.dataPort}`,
     "cluster.peer_laddr": `tcp://127.0.0.1:${node.raftPort}`,

@@ -12,6 +12,7 @@ import { lastLogLine } from "./last-log-line.ts";
 import { clearLeftovers } from "./leftovers.ts";
 import { openLocalNetwork, type LocalNetwork, type NetworkOptions } from "./local-network.ts";
 import {
+  hasChain,
   loadNetworkFile,
   saveNetworkFile,
   type NetworkCluster,
@@ -26,6 +27,7 @@ import type { Around } from "./new-member.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
 import { ethereumUrl, metricsUrl, placeOf, planNamed, rpcUrl, type NodeWithPeer } from "./plan.ts";
 import { findPorts } from "./ports.ts";
+import { awaitServing } from "./serving-nodes.ts";
 import { Supervisor, type NodeReport } from "./supervisor.ts";
 
 export interface SessionOptions extends NetworkOptions {
@@ -117,6 +119,7 @@ export class Session {
 
   /** Resolves when every node answers, each has seen a new block, and the keys can be used. */
   async ready(): Promise<void> {
+    if (!hasChain(this.#network)) return this.#serving();
     const [first] = await Promise.all([
       this.#heights(() => true),
       fillKeystore(this.#home, this.accounts),
@@ -126,8 +129,9 @@ export class Session {
   }
 
   network(): NetworkFile {
-    const { chainId, prefix, denom } = this.#network;
+    const { mode, chainId, prefix, denom } = this.#network;
     return {
+      mode,
       chainId,
       prefix,
       denom,
@@ -183,11 +187,14 @@ export class Session {
       name: node.name,
       home: node.home,
       pid: pids.get(node.name) ?? null,
-      rpc: rpcUrl(node),
+      rpc: hasChain(this.#network) ? rpcUrl(node) : "",
       p2p: node.p2pPort,
       metrics: metricsUrl(node),
       etcd: this.#outside.get(node.name) ?? `127.0.0.1:${node.dataPort}`,
-      ethereum: ethereumUrl(node),
+      ...(hasChain(this.#network) ? { ethereum: ethereumUrl(node) } : {}),
+      ...(this.#network.mode === "single"
+        ? {}
+        : { federation: `${node.peerId}@127.0.0.1:${node.federationPort}` }),
     });
     const clusters = Map.groupBy(this.#nodes, ({ name }) => placeOf(name).cluster);
     return [...clusters].map(([number, nodes]) => {
@@ -202,15 +209,24 @@ export class Session {
       nodes: this.#nodes,
       isRight,
       idleMsMax: this.#readyTimeoutMs,
-      isOver: () => {
-        const [failed] = this.#exits;
-        if (failed !== undefined) throw this.#failure(failed.name);
-        return this.#stopping;
-      },
+      isOver: () => this.#isOver(),
       waiting: this.#waiting,
     });
     if ("heights" in end) return end.heights;
     throw this.#notReady(end.missing);
+  }
+
+  async #serving(): Promise<void> {
+    const isOver = (): boolean => this.#isOver();
+    const silent = await awaitServing(this.#nodes, { isOver, timeoutMs: this.#readyTimeoutMs });
+    if (silent.length > 0) throw this.#notReady(`${silent.join(", ")} to have a leader`);
+  }
+
+  /** @throws NetworkError `NODE_FAILED` */
+  #isOver(): boolean {
+    const [failed] = this.#exits;
+    if (failed !== undefined) throw this.#failure(failed.name);
+    return this.#stopping;
   }
 
   #failure(name: string): NetworkError {
@@ -290,6 +306,7 @@ export class Session {
   /** Gives the new node's name. */
   async #addCluster(): Promise<string> {
     const { node, accounts } = await createCluster({
+      mode: this.#network.mode,
       ...this.#around(),
       prefix: this.#network.prefix,
       accounts: this.#accounts,

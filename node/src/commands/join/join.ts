@@ -72,6 +72,7 @@ export async function join(options: JoinOptions): Promise<string> {
     throw invalid("--trust takes HEIGHT:HASH, a block's height and its 64 hexadecimal digits");
   }
   const settings = {
+    mode: "network",
     "statesync.enable": String(stateSync),
     "statesync.rpc_servers": servers.join(","),
     "statesync.trust_height": String(trust.height),

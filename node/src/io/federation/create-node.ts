@@ -1,4 +1,4 @@
-/** The libp2p node between clusters. Its protocol ids are this project's, and it has no bootstrap list. */
+/** The libp2p node between clusters, with protocol ids of its own and no bootstrap list. */
 import { identify } from "@libp2p/identify";
 import { kadDHT, passthroughMapper, type KadDHT } from "@libp2p/kad-dht";
 import { peerIdFromPrivateKey } from "@libp2p/peer-id";
@@ -86,7 +86,7 @@ export async function createNode(options: PeerNetworkOptions): Promise<Federatio
   });
 }
 
-/** The hash table passes on IP addresses only. Empty, which means the listener's, if none is found. */
+/** The hash table passes on IP addresses only. An empty list stands for the listener's. */
 async function announced(own: string): Promise<string[]> {
   if (own.endsWith(":0")) return [];
   const found = await resolveAddress(peerAddressFrom(own).address).catch(() => []);
