@@ -8,7 +8,7 @@ import { processesOf } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
 
 const program = fileURLToPath(new URL("../../bin/pyralog-testnet.js", import.meta.url));
-const centPyr = 10n ** 16n;
+const pyr = 10n ** 18n;
 
 describe("pyralog-testnet demo escape", function () {
   this.timeout(1_800_000);
@@ -18,10 +18,10 @@ describe("pyralog-testnet demo escape", function () {
     const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
     const { checks }: { checks: { amount: string }[] } = JSON.parse(stdout);
     // Deposit; Bob at the kill; both after the restart; withdrawal; both exits; what is left.
-    const cents = [1000n, 0n, 700n, 300n, 500n, 200n, 496n, 299n, 0n];
+    const expected = [10n, 0n, 7n, 3n, 5n, 2n, 5n, 3n, 0n];
     assert.deepEqual(
       checks.map(({ amount }) => BigInt(amount)),
-      cents.map((amount) => amount * centPyr),
+      expected.map((amount) => amount * pyr),
     );
     const home = /Starting four validators in (\S+);/.exec(stderr)?.[1] ?? assert.fail(stderr);
     assert.deepEqual(processesOf(home), []);

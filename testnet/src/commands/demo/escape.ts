@@ -7,7 +7,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
-import { bigintAt, textAt } from "@pyralog/wallet-cli/client";
+import { bigintAt, listAt, textAt } from "@pyralog/wallet-cli/client";
 import { displayFromAmount } from "@pyralog/wallet-cli/render";
 import { sendOrder, type NetworkNode, type Session } from "#processes";
 import { runWallet } from "./wallet.ts";
@@ -93,25 +93,25 @@ export class EscapeDemo {
     const queued = await this.#pyralog(`rollup deposit 1pyr --from alice --wait pool ${feeFlag}`);
     await this.#quietly(`tx wait ${textAt(queued, "hash")}`);
     this.#announce("Alice has only her mnemonic. She forces an exit, waits, freezes, and exits.");
-    await this.#exitByMnemonic("alice");
-    // The deposit and both queue fees were refunded.
-    this.#expect("alice's public balance grew, after 4 transaction fees, by", {
-      amount: (await this.#publicBalance("alice")) - before,
-      expected: 5n * pyr - 4n * txFee,
+    const fees = txFee + (await this.#exitByMnemonic("alice"));
+    // The deposit and the queue fees were refunded.
+    this.#expect("apart from transaction fees, alice's public balance grew by", {
+      amount: (await this.#publicBalance("alice")) + fees - before,
+      expected: 5n * pyr,
     });
     this.#announce("Bob, who never used the rollup himself, exits the same way.");
     const bobBefore = await this.#publicBalance("bob");
-    await this.#exitByMnemonic("bob");
-    this.#expect("bob's public balance grew, after 1 transaction fee, by", {
-      amount: (await this.#publicBalance("bob")) - bobBefore,
-      expected: 3n * pyr - txFee,
+    const bobFees = await this.#exitByMnemonic("bob");
+    this.#expect("apart from transaction fees, bob's public balance grew by", {
+      amount: (await this.#publicBalance("bob")) + bobFees - bobBefore,
+      expected: 3n * pyr,
     });
     const amount = bigintAt(await this.#quietly("rollup status"), "totalBalance");
     this.#expect("the frozen rollup still holds", { amount, expected: 0n });
   }
 
-  /** In a new, empty home. */
-  async #exitByMnemonic(name: string): Promise<void> {
+  /** In a new, empty home. Returns the fees: a queue that is overdue already saves one step. */
+  async #exitByMnemonic(name: string): Promise<bigint> {
     const { session, signal } = this.#stage;
     const { mnemonic } = defined(
       session.accounts.find((account) => account.name === name),
@@ -123,7 +123,8 @@ export class EscapeDemo {
     writeFileSync(passwordFile, randomUUID(), { mode: 0o600 });
     const flags = ["--home", home, "--node", this.#witness.rpc, "--password-file", passwordFile];
     await runWallet({ line: `keys import ${name}`, flags, input: `${mnemonic}\n`, signal });
-    await runWallet({ line: `rollup exit ${feeFlag}`, flags, signal });
+    const exited = await runWallet({ line: `rollup exit ${feeFlag}`, flags, signal });
+    return txFee * BigInt(listAt(exited, "steps").length);
   }
 
   #pyralog(line: string, isQuiet = false): Promise<unknown> {
@@ -162,8 +163,7 @@ export class EscapeDemo {
 }
 
 function firstBalanceIn(answer: unknown): bigint {
-  const balances: unknown = Reflect.get(Object(answer), "balances");
-  return bigintAt(Array.isArray(balances) ? balances[0] : undefined, "amount");
+  return bigintAt(listAt(answer, "balances")[0], "amount");
 }
 
 function shown(amount: bigint): string {
