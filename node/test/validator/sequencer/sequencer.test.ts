@@ -59,13 +59,15 @@ describe("the sequencer's machine", function () {
     assert.deepEqual(answers.slice(99), ["accepted", "POOL_FULL"]);
   });
 
-  it("sends consecutive proofs in one message", () => {
+  it("sends consecutive proofs in one message, and singly if that is refused", () => {
     const world = new World();
     for (const nonce of [0n, 1n, 2n]) world.offer(aTransfer(1, { nonce }));
     world.prove();
     assert.equal(world.message?.batches.length, undefined);
     world.prove();
     assert.equal(world.message?.batches.length, 2);
+    world.deliver({ kind: "refused", reason: "too much gas" });
+    assert.deepEqual([world.job, world.message?.batches.length], [undefined, 1]);
   });
 
   it("rebases on a rival's batch, and drops what that made invalid, with the reason", () => {

@@ -53,6 +53,8 @@ export class Sequencer {
   /** The last refusal of a batch that no change of the chain explained. */
   #refusal: string | undefined;
   #isUnfunded = false;
+  /** After a failure: several proofs together may have needed too much gas. */
+  #isSubmittingSingly = false;
 
   /** The first input must be of the kind `chain`. */
   constructor(options: MachineOptions, saved: readonly PooledOperation[]) {
@@ -119,7 +121,10 @@ export class Sequencer {
     this.#started ??= new Schedule(view, { options: this.#options, pool: this.#pool });
     this.#schedule.follow(view);
     if (hasMoved || view.rollup.frozen) this.#refusal = undefined;
-    if (this.#schedule.planned.length === 0) this.#forgetSubmitFailure();
+    if (this.#schedule.planned.length === 0) {
+      this.#forgetSubmitFailure();
+      this.#isSubmittingSingly = false;
+    }
     return this.#schedule.reorder(settled);
   }
 
@@ -172,11 +177,19 @@ export class Sequencer {
     if (outcome.kind === "included") this.#forgetSubmitFailure();
     // The chain has moved on meanwhile, by these batches or by someone else's.
     if (outcome.kind === "included" || this.#schedule.planned[0] !== sent[0]) return [];
+    if (outcome.kind !== "unfunded" && sent.length > 1) {
+      this.#isSubmittingSingly = true;
+      return [];
+    }
     if (outcome.kind !== "refused") {
       this.#isUnfunded = outcome.kind === "unfunded";
       this.#submitBackoff.fail(`a batch was not submitted: ${outcome.reason}`, this.#nowMs);
       return [];
     }
+    return this.#refused(sent, outcome.reason);
+  }
+
+  #refused(sent: readonly PlannedBatch[], reason: string): readonly SequencerEffect[] {
     // Entries that arrived during the proof may have grown too old to be left for the next batch.
     const { queueTail, batchSize } = this.#schedule.view.rollup;
     const hasSkipped = sent.some(({ queueEnd, batch, operations }) => {
@@ -187,7 +200,7 @@ export class Sequencer {
     this.#forgetSubmitFailure();
     if (hasSkipped) return this.#schedule.reorder(noVerdicts);
     if (this.#refusal !== undefined) this.#proverBackoff.fail(this.#refusal, this.#nowMs);
-    return this.#schedule.reorder(this.#blame(sent, outcome.reason));
+    return this.#schedule.reorder(this.#blame(sent, reason));
   }
 
   /** At the second refusal in a row the operations go, so that they cannot block the queue. */
@@ -258,8 +271,8 @@ export class Sequencer {
       view.queue.length === 0 &&
       this.#nowMs - first.atMs < sequencerLimits.holdMsMax;
     if (isHeld || !this.#submitBackoff.isDue(this.#nowMs)) return [];
-    const batches = planned.flatMap(({ batch, proved }) =>
-      proved === undefined ? [] : [{ batch, proof: proved.proof }],
+    const batches = (this.#isSubmittingSingly ? planned.slice(0, 1) : planned).flatMap(
+      ({ batch, proved }) => (proved === undefined ? [] : [{ batch, proof: proved.proof }]),
     );
     this.#submitting = planned.slice(0, batches.length);
     return [{ kind: "submit", rollupId: view.rollup.id, batches }];
