@@ -6,6 +6,10 @@ import { aTransfer, hashOf, ownerOf, World } from "./a-sequencer.ts";
 
 const [first, second] = [aTransfer(1, { nonce: 0n }), aTransfer(1, { nonce: 1n })];
 
+function nonceIn(account?: { readonly nonce: bigint }): bigint {
+  return account?.nonce ?? 0n;
+}
+
 function kindsIn({ job }: World): readonly string[] {
   return job?.kind === "prove" ? job.batch.operations.map(({ kind }) => kind) : [];
 }
@@ -138,7 +142,6 @@ describe("the sequencer's machine", function () {
     const property = fc.property(fc.array(deed, { minLength: 6, maxLength: 12 }), (deeds) => {
       const world = new World();
       const accepted = new Set<string>();
-      const nonceIn = (account?: { readonly nonce: bigint }): bigint => account?.nonce ?? 0n;
       for (const [kind, amount] of deeds) {
         const intent = aTransfer(1, { nonce: nonceIn(world.machine.account(ownerOf(1))), amount });
         const actions = {

@@ -7,7 +7,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
-import { bigintAt, listAt, textAt } from "@pyralog/wallet-cli/client";
+import { bigintAt, textAt } from "@pyralog/wallet-cli/client";
 import { displayFromAmount } from "@pyralog/wallet-cli/render";
 import { sendOrder, type NetworkNode, type Session } from "#processes";
 import { runWallet } from "./wallet.ts";
@@ -160,6 +160,11 @@ export class EscapeDemo {
   #announce(step: string): void {
     say(`\n${++this.#steps}. ${step}`);
   }
+}
+
+function listAt(answer: unknown, name: string): readonly unknown[] {
+  const list: unknown = Reflect.get(Object(answer), name);
+  return Array.isArray(list) ? list : [];
 }
 
 function firstBalanceIn(answer: unknown): bigint {
