@@ -76,12 +76,18 @@ export class LightClient {
     }
   }
 
+  *#verifyShown(witness: string, shown: Header): LightWork<void> {
+    const { header } = yield* new Verifier(witness, this.#options).verify(shown.height);
+    if (equalBytes(hashHeader(header), hashHeader(shown))) return;
+    throw new LightError({ code: "ANSWER_INVALID", facts: { witness } });
+  }
+
   *#compare(witness: string, header: Header): LightWork<void> {
     const { height } = header;
     const hash = hashHeader(header);
     const shown = yield* fetchSignedHeader(witness, height);
     if (equalBytes(hashHeader(shown.header), hash)) return;
-    const failure = yield* failureOf(new Verifier(witness, this.#options).verify(height));
+    const failure = yield* failureOf(this.#verifyShown(witness, shown.header));
     const facts = { witness, height };
     const difference = `the witness ${witness} has another header ${height} than ${this.primary}`;
     if (failure === undefined) {

@@ -85,5 +85,7 @@ function* framesOf(fields: MessageValue<typeof frameWire>): Generator<StateSyncF
 function withHeight<Fields extends { readonly height: bigint }>(
   fields: Fields,
 ): Fields & { readonly height: Height } {
+  // The two heights after a snapshot's must exist as well.
+  createHeight(fields.height + 2n);
   return { ...fields, height: createHeight(fields.height) };
 }

@@ -65,7 +65,11 @@ export class SnapshotStore {
     if (!this.hasChunk(hash)) return undefined;
     const chunk = await this.#read(chunkName(hash));
     if (chunk !== undefined) return chunk;
-    await this.#remove(chunkName(hash));
+    const known = [...this.#names];
+    // The file is replaced or pruned with the next snapshot. Others may be gone with it.
+    const present = new Set(await this.#disk.list(directory));
+    present.delete(chunkName(hash));
+    for (const name of known) if (!present.has(name)) this.#names.delete(name);
     this.#snapshots = this.#snapshots.filter((snapshot) => this.#isWhole(snapshot));
     return undefined;
   }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
+import { sized } from "../../../../chain/test/sized.ts";
 import { Network } from "./a-network.ts";
 
 describe("a node that replays the chain", () => {
@@ -8,7 +9,6 @@ describe("a node that replays the chain", () => {
     const { world } = network;
     network.boot(0);
     await network.until(() => network.heightOf(0) >= 90n);
-    world.pause("n0");
     const points: string[] = [];
     const replay = async (index: number, catches: (point: string) => boolean): Promise<bigint> => {
       let announced = 0n;
@@ -30,7 +30,8 @@ describe("a node that replays the chain", () => {
     assert.ok(points.length <= 2 * (10 + 3 + 1), points.join("\n"));
     const flush = points.findIndex((point) => point.includes("application"));
     assert.ok(flush > 2, points.join("\n"));
-    for (let point = flush - 3; point < flush + 5; point++) {
+    const offsets = sized({ short: [1], long: [-3, -2, -1, 0, 1, 2, 3, 4] });
+    for (const point of offsets.map((offset) => flush + offset)) {
       let left = point;
       const announced = await replay(2 + point, () => left-- === 0);
       assert.ok(announced >= 70n);

@@ -11,6 +11,7 @@ import {
   type Evidence,
 } from "@pyralog/chain/types";
 import type { Node } from "@pyralog/node/validator/drivers";
+import { sized } from "../../../../chain/test/sized.ts";
 import { simChainId, validatorSecret } from "../../../src/simulator/sim-genesis.ts";
 import { crypto, Network, type Boot } from "./a-network.ts";
 
@@ -149,6 +150,24 @@ describe("state sync", () => {
       },
     ],
     [
+      "a snapshot of the greatest height",
+      "FRAME_MALFORMED",
+      (frame) => {
+        if (frame.kind !== "snapshots") return undefined;
+        const height = createHeight(2n ** 63n - 1n);
+        return { ...frame, snapshots: frame.snapshots.map((one) => ({ ...one, height })) };
+      },
+    ],
+    [
+      "a snapshot before the first block",
+      "SNAPSHOT_INVALID",
+      (frame) => {
+        if (frame.kind !== "snapshots") return undefined;
+        const height = createHeight(0n);
+        return { ...frame, snapshots: frame.snapshots.map((one) => ({ ...one, height })) };
+      },
+    ],
+    [
       "forged history",
       "HISTORY_INVALID",
       (frame) => (frame.kind === "history" ? { ...frame, page: frame.page.with(9, 0) } : undefined),
@@ -174,8 +193,8 @@ describe("state sync", () => {
     });
   }
 
-  it("survives a power cut at each of its writes, and being turned off after one", async () => {
-    for (let point = 1; ; point++) {
+  it("survives a power cut at its writes, and being turned off after one", async () => {
+    for (let point = 1; ; point += sized({ short: 4, long: 1 })) {
       const network = await aSoleValidator(4n);
       const { world } = network;
       let left = point;
@@ -191,6 +210,33 @@ describe("state sync", () => {
       network.boot(1, point % 3 === 0 ? {} : { syncsFrom: 0 });
       await follows(network, 1);
     }
+  });
+
+  it("takes a newer snapshot when the interrupted one is gone", async () => {
+    const network = await aSoleValidator(5n, { interval: 4 });
+    network.boot(1, { syncsFrom: 0 });
+    await network.until(() => network.linesOf(1, "state sync: fetching chunks").length > 0);
+    network.crash(1);
+    await network.until(() => network.heightOf(0) > 16n);
+    network.boot(1, { syncsFrom: 0 });
+    await follows(network, 1);
+    assert.equal(network.linesOf(1, "state sync: no peer has the snapshot any more").length, 1);
+    assert.ok(network.node(1).blockStore.base > 16n);
+  });
+
+  it("replaces a snapshot whose file is damaged, instead of serving it", async () => {
+    const network = await aSoleValidator(11n, { interval: 8 });
+    const disk = network.world.disk("n0");
+    const files = new Map(disk.snapshot());
+    const other = defined(files.get("snapshots/manifest-8"), "there is a snapshot");
+    for (const path of files.keys()) if (path.includes("chunk-")) files.set(path, other);
+    network.crash(0);
+    disk.restore(files);
+    network.boot(0, { interval: 1000 });
+    await network.until(() => network.heightOf(0) > 0n);
+    network.boot(1, { syncsFrom: 0 });
+    await follows(network, 1);
+    assert.deepEqual(network.linesOf(1, "dropping a peer"), []);
   });
 
   it("keeps the configured number of snapshots", async () => {

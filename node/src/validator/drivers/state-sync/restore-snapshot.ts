@@ -110,7 +110,9 @@ class Restorer {
       progress.warn("a snapshot cannot be verified yet", { height, reason: error.message });
       return { kind: "postpone" };
     }
-    const { appHash } = this.#anchor.block.header;
+    const { appHash, lastBlockId } = this.#anchor.block.header;
+    // The state of genesis is no snapshot: no block leads to it.
+    if (lastBlockId.kind === "nil") return { kind: "reject-sender" };
     const result = await application.offerSnapshot({ snapshot, appHash });
     if (result !== "accept") return { kind: result === "reject-sender" ? result : "postpone" };
     progress.update({

@@ -2,8 +2,8 @@
  * A running node's part in state sync: takes snapshots at the interval, or at once when a peer asks
  * and none is recent, and answers peers' requests one at a time within a bandwidth limit.
  */
-import type { Snapshot, SnapshotApplication } from "@pyralog/chain/abci";
-import { Allowance } from "@pyralog/chain/base";
+import type { LoadSnapshotChunkRequest, Snapshot, SnapshotApplication } from "@pyralog/chain/abci";
+import { Allowance, emptyBytes } from "@pyralog/chain/base";
 import type { VersionedState } from "@pyralog/chain/merkle";
 import {
   decodeFrame,
@@ -127,7 +127,7 @@ export class SnapshotServer {
         return {
           ...request,
           kind: "chunk",
-          bytes: await this.#application.loadSnapshotChunk(request),
+          bytes: await this.#loadChunk(request),
         };
       case "history-request": {
         const { blockStore, stateStore } = node;
@@ -135,6 +135,14 @@ export class SnapshotServer {
         return { kind: "history", height: request.height, page };
       }
     }
+  }
+
+  /** The node needs no snapshot itself, so one that cannot be read does not stop it. */
+  #loadChunk(request: LoadSnapshotChunkRequest): Promise<Uint8Array> {
+    return this.#application.loadSnapshotChunk(request).catch((error: unknown) => {
+      this.#options.ports.log.write("warn", "a snapshot could not be read", { err: error });
+      return emptyBytes;
+    });
   }
 
   /** Only those from which the blocks that are stored here lead on. */
@@ -145,7 +153,9 @@ export class SnapshotServer {
     const all = await this.#application.listSnapshots();
     const usable = all.filter((snapshot) => snapshot.height + 1n >= base);
     const [newest] = usable;
-    if (newest === undefined || height - newest.height > 2 * interval) this.#taker.takeRecent(base);
+    const recent = height - BigInt(interval);
+    if (newest === undefined || height - newest.height > 2 * interval)
+      this.#taker.takeRecent(base > recent ? base : recent);
     return usable.slice(0, stateSyncLimits.snapshotsListedMax);
   }
 }

@@ -40,14 +40,14 @@ export class SnapshotTaker {
     });
   }
 
-  /** Takes one of a retained version from `base` on that a light client can verify at once. */
-  takeRecent(base: Height): void {
+  /** Takes one of a retained version from `lowest` on that a light client can verify at once. */
+  takeRecent(lowest: bigint): void {
     const { state, clock } = this.#parts;
     if (clock.monotonicMs() - this.#failedMs < retryMs) return;
     const verifiable = state.latest().version - 2n;
     const height = demandSteps
       .map((step) => verifiable - (verifiable % step))
-      .find((each) => each > 0n && each >= base && state.at(each) !== undefined);
+      .find((each) => each > 0n && each >= lowest && state.at(each) !== undefined);
     if (height !== undefined) this.take(createHeight(height));
     // With few versions retained, the light client waits for the next two blocks.
     else if (verifiable > 0n) this.take(createHeight(state.latest().version));
