@@ -51,7 +51,7 @@ function lowestOf(blocks: ViewBackend["blocks"]): () => Promise<bigint> {
   return async () => {
     const base = blocks.base();
     if (base !== known.base) {
-      const isFirst = (await blocks.block(base))?.header.lastBlockId.kind === "nil";
+      const isFirst = (await blocks.block(base))?.header?.lastBlockId.kind === "nil";
       known = { base, lowest: isFirst ? 0n : base };
     }
     return known.lowest;

@@ -5,7 +5,7 @@ import type { Awaitable, RpcBackend } from "#api/comet";
 /** As much of the RPC's backend as is needed here. */
 export interface ViewBackend {
   readonly blocks: Pick<RpcBackend["blocks"], "base" | "height"> & {
-    block(height: Height): Awaitable<Pick<Block, "txs"> | undefined>;
+    block(height: Height): Awaitable<(Pick<Block, "txs"> & Partial<Block>) | undefined>;
   };
   readonly states: Pick<RpcBackend["states"], "results">;
   readonly index: Pick<RpcBackend["index"], "searchBlocks" | "searchTxs">;
