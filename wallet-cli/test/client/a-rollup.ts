@@ -27,7 +27,6 @@ import { ClientError, numberAt, textAt, type Rpc } from "@pyralog/wallet-cli/cli
 import { WholeChain } from "./a-whole-chain.ts";
 
 export const payer = aPerson("sequencer");
-export const queueFee = 10n ** 14n;
 
 function proofOf(inputs: readonly bigint[]): Uint8Array {
   const proof = new Uint8Array(256);

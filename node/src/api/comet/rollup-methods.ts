@@ -5,7 +5,7 @@ import { refusal } from "#api/http";
 import { bytes, hexBytes, invalid } from "./argument.ts";
 import type { Route } from "./route.ts";
 
-export type SequencerCall =
+type SequencerCall =
   | { readonly kind: "status" }
   | { readonly kind: "account"; readonly owner: Uint8Array }
   | { readonly kind: "operation"; readonly hash: Uint8Array }

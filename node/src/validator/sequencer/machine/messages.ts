@@ -43,7 +43,7 @@ export type SequencerInput =
     }
   | { readonly kind: "submitted"; readonly outcome: SubmitOutcome };
 
-export interface ProverJob {
+interface ProverJob {
   readonly job: number;
   readonly keyId: string;
   readonly batchSize: number;
