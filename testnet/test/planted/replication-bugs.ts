@@ -1,0 +1,69 @@
+/** Bugs in the replication between clusters. */
+import type { PlantedBug } from "./planted-bug.ts";
+
+const replicas = "node/src/cluster/replicas";
+const small = { members: 1, clusters: 3, isStar: false, evictAfterMs: 0 } as const;
+
+export const replicationBugs: readonly PlantedBug[] = [
+  {
+    name: "collects a tombstone too early",
+    mistake: "a deletion is taken for stable once it is in the change log",
+    edits: [
+      {
+        file: `${replicas}/tidy.ts`,
+        find: "Math.min(replica.logged, ...holders(replica).map(({ stable }) => stable))",
+        replace: "replica.logged",
+      },
+    ],
+    harness: { kind: "replication", fixed: { ...small, faults: ["partition"] } },
+    fires: ["RESURRECTED", "DIVERGED"],
+    seedsMax: 20,
+  },
+  {
+    name: "applies a forwarded write twice",
+    mistake: "a request that comes again is taken for a new one",
+    edits: [
+      {
+        file: `${replicas}/forwarded-writes.ts`,
+        find: "  if (known !== undefined) return known;\n",
+        replace: "",
+      },
+    ],
+    harness: { kind: "replication", fixed: { ...small, faults: ["reset"] } },
+    fires: ["APPLIED_TWICE"],
+    seedsMax: 20,
+  },
+  {
+    name: "keeps its actor id after a restore",
+    mistake: "a restored cluster is taken for the one that the backup was made of",
+    edits: [
+      {
+        file: `${replicas}/replicas.ts`,
+        find: "    for (const replica of this.routes.all) renewActor(this.#context, replica);\n",
+        replace: "",
+      },
+    ],
+    harness: { kind: "replication", fixed: { ...small, faults: ["restore"] } },
+    fires: ["WRITE_LOST", "DIVERGED", "RESURRECTED"],
+    seedsMax: 20,
+  },
+  {
+    name: "does not fence an old home",
+    mistake: "the writes of a deposed home are merged like any others",
+    edits: [
+      {
+        file: `${replicas}/promotion.ts`,
+        find: "  if (!replica.isTracked || !(wasServing || isOtherLineage)) return;\n",
+        replace: "  return;\n",
+      },
+    ],
+    harness: {
+      kind: "test",
+      file: "node/test/federation/replication/administration.test.ts",
+      title: "says what may be lost; the old home is fenced and reports it",
+      because: "the copies converge either way",
+    },
+    fires: [],
+    seedsMax: 1,
+  },
+];

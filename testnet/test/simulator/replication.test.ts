@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import { describe, it } from "mocha";
+import { drawReplicationOptions, runReplicationSeed } from "@pyralog/testnet/simulator";
+import { sized } from "../../../chain/test/sized.ts";
+
+const seeds = sized({ short: 2, long: 40 });
+
+describe("simulated clusters that replicate", function () {
+  this.timeout(300_000);
+  for (let seed = 1; seed <= seeds; seed++) {
+    it(`converge under partitions, crashes, clock skew and restores (seed ${seed})`, async () => {
+      const options = drawReplicationOptions(seed, {
+        ...sized({ short: { members: 1, clusters: 3, faultyMs: 10_000 }, long: {} }),
+        faults: ["partition", "skew", "restore", "promote"],
+      });
+      const { violation, counts } = await runReplicationSeed(options);
+      assert.equal(violation, undefined);
+      assert.ok((counts["operations"] ?? 0) > 50, `seed ${seed} wrote too little`);
+    });
+  }
+});
