@@ -28,6 +28,8 @@ import { ethereumLimits } from "#api/ethereum";
 import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
 import { signGroupLimits } from "#federation/sign-group";
+import { replicaLimits } from "#cluster/replicas";
+import { linkLimits } from "#federation/replication";
 import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
@@ -72,6 +74,8 @@ const defaults = {
   "node/storage": storageLimits,
   "node/api/http": rpcLimits,
   "node/cluster/mvcc": requestLimits,
+  "node/cluster/replicas": replicaLimits,
+  "node/federation/replication": linkLimits,
   "node/api/etcd": etcdLimits,
   "node/cluster/external-etcd": externalEtcdLimits,
   "node/api/ethereum": ethereumLimits,

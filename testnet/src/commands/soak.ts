@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { enterIntoLedger, presentCommit } from "./ledger.ts";
 import { soakCeremony } from "./soak/ceremony.ts";
-import { soakCluster } from "./soak/cluster.ts";
+import { soakCluster, soakReplication } from "./soak/cluster.ts";
 import { soakCorruption } from "./soak/corruption.ts";
 import { soakEndToEnd } from "./soak/e2e.ts";
 import { soakFailover } from "./soak/failover.ts";
@@ -42,6 +42,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["planted", soakPlanted],
   ["powercut", soakPowerCuts],
   ["properties", soakProperties],
+  ["replication", soakReplication],
   ["sim", soakSimulator],
   ["stake", soakStake],
   ["sync", soakSync],

@@ -25,9 +25,7 @@ export {
 export {
   drawReplicationOptions,
   runReplicationSeed,
-  SimFederation,
   type FixedReplicationOptions,
-  type Site,
 } from "./cluster/replication/index.ts";
 export { deeds } from "./churn.ts";
 export { contractDeeds } from "./contracts/index.ts";

@@ -5,6 +5,7 @@ import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
 import { failoverBugs } from "./failover-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
+import { replicationBugs } from "./replication-bugs.ts";
 import type { SourceCopy } from "./source-copy.ts";
 import { storageBugs } from "./storage-bugs.ts";
 import { votingBugs } from "./voting-bugs.ts";
@@ -16,6 +17,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...clusterBugs,
   ...acrossBugs,
   ...failoverBugs,
+  ...replicationBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);

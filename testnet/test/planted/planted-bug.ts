@@ -4,6 +4,7 @@ import type {
   FixedAcrossOptions,
   FixedClusterOptions,
   FixedOptions,
+  FixedReplicationOptions,
   TwinsOptions,
 } from "#simulator";
 
@@ -29,6 +30,8 @@ export type Harness =
   | { readonly kind: "cluster"; readonly fixed: FixedClusterOptions }
   /** Seeds of several simulated clusters that a chain joins. */
   | { readonly kind: "across"; readonly fixed: FixedAcrossOptions }
+  /** Seeds of simulated clusters that replicate. */
+  | { readonly kind: "replication"; readonly fixed: FixedReplicationOptions }
   /** Seeds of a simulated cluster that is one of four validators. */
   | {
       readonly kind: "failover";

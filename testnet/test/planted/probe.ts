@@ -9,10 +9,12 @@ import {
   drawAcrossOptions,
   drawClusterOptions,
   drawOptions,
+  drawReplicationOptions,
   exploreTwins,
   runAcrossSeed,
   runClusterSeed,
   runFailoverSeed,
+  runReplicationSeed,
   runSeed,
   schedulesCount,
 } from "#simulator";
@@ -52,6 +54,10 @@ async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"
     }
     case "failover": {
       const { violation } = await runFailoverSeed({ seed, ...harness.fixed });
+      return violation === undefined ? undefined : described(violation);
+    }
+    case "replication": {
+      const { violation } = await runReplicationSeed(drawReplicationOptions(seed, harness.fixed));
       return violation === undefined ? undefined : described(violation);
     }
     case "twins":

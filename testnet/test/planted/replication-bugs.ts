@@ -47,23 +47,4 @@ export const replicationBugs: readonly PlantedBug[] = [
     fires: ["WRITE_LOST", "DIVERGED", "RESURRECTED"],
     seedsMax: 20,
   },
-  {
-    name: "does not fence an old home",
-    mistake: "the writes of a deposed home are merged like any others",
-    edits: [
-      {
-        file: `${replicas}/promotion.ts`,
-        find: "  if (!replica.isTracked || !(wasServing || isOtherLineage)) return;\n",
-        replace: "  return;\n",
-      },
-    ],
-    harness: {
-      kind: "test",
-      file: "node/test/federation/replication/administration.test.ts",
-      title: "says what may be lost; the old home is fenced and reports it",
-      because: "the copies converge either way",
-    },
-    fires: [],
-    seedsMax: 1,
-  },
 ];

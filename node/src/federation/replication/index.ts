@@ -3,7 +3,7 @@
  * and proposes what arrives; any member serves subscriptions, and forwards requests to their home.
  * All decisions that must survive a crash are commands of `cluster/replicas`.
  */
-export type { ReplicatorParts } from "./parts.ts";
+export { linkLimits } from "./limits.ts";
 export type { RemoteWatcher } from "./remote-watcher.ts";
 export { Replicator } from "./replicator.ts";
 export { replicationMetrics } from "./metrics.ts";

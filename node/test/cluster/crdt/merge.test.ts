@@ -67,7 +67,11 @@ function written(
     return afterSetChange(state, { stamp, add, remove });
   }
   const sum = type === counter ? Number(shown(type, state) ?? 0) + number : number;
-  return afterWrite(state, { type, stamp, value: isRemoval ? undefined : bytesFromText(String(sum)) });
+  return afterWrite(state, {
+    type,
+    stamp,
+    value: isRemoval ? undefined : bytesFromText(String(sum)),
+  });
 }
 
 for (const [name, type] of Object.entries(etcd.replicaType)) {
@@ -113,7 +117,11 @@ for (const [name, type] of Object.entries(etcd.replicaType)) {
 describe("concurrent writes", () => {
   const by = (actor: number, time: number): Stamp => ({ actor, counter: time, time });
   const put = (type: number, [stamp, value]: readonly [Stamp, string?]): KeyState =>
-    afterWrite(absent, { type, stamp, value: value === undefined ? undefined : bytesFromText(value) });
+    afterWrite(absent, {
+      type,
+      stamp,
+      value: value === undefined ? undefined : bytesFromText(value),
+    });
 
   it("leave the later one under last-writer-wins, a deletion too", () => {
     const early = put(lww, [by(2, 1), "early"]);

@@ -48,7 +48,8 @@ export class Federation {
   ): Promise<void> => {
     const sites = this.sites.slice(0, modes.length);
     const peers = sites.map(({ name }) => name);
-    for (const [at, site] of sites.entries()) await site.add({ peers, mode: modes[at] ?? 0, ...more });
+    for (const [at, site] of sites.entries())
+      await site.add({ peers, mode: modes[at] ?? 0, ...more });
     await this.settled();
   };
 
@@ -59,7 +60,10 @@ export class Federation {
 
   readonly until = async (isMet: () => boolean): Promise<void> => {
     for (const endMs = this.world.nowMs + 60_000; !isMet(); await this.sleep(50)) {
-      assert.ok(this.world.nowMs < endMs, JSON.stringify(this.sites.map((one) => one.status?.peers)));
+      assert.ok(
+        this.world.nowMs < endMs,
+        JSON.stringify(this.sites.map((one) => one.status?.peers)),
+      );
     }
   };
 
@@ -70,7 +74,9 @@ export class Federation {
       backlog === 0 && (state === "streaming" || state === "connected");
     for (let looks = 0; looks < 2; looks++) {
       await this.sleep(600);
-      await this.until(() => this.sites.every(({ status }) => status?.peers.every(isSettled) ?? true));
+      await this.until(() =>
+        this.sites.every(({ status }) => status?.peers.every(isSettled) ?? true),
+      );
     }
   };
 }
@@ -100,7 +106,11 @@ export class Site {
       failed: (error) => failures.push(error),
       logRevisionsMax: 100,
     });
-    this.door = new ClusterHandler({ backend: this.backend, replicator: this.replicator, nowSecond: () => 1 });
+    this.door = new ClusterHandler({
+      backend: this.backend,
+      replicator: this.replicator,
+      nowSecond: () => 1,
+    });
     this.#methods = { ...keyValueMethods(this.door), ...replicationMethods(this.door) };
   }
 
@@ -149,17 +159,47 @@ export class Site {
     };
   }
 
-  readonly add = this.#method("/pyralog.cluster.v1.Replication/Add", [etcd.replicaAddRequestWire, etcd.replicasResponseWire]);
-  readonly list = this.#method("/pyralog.cluster.v1.Replication/List", [etcd.replicaListRequestWire, etcd.replicasResponseWire]);
-  readonly remove = this.#method("/pyralog.cluster.v1.Replication/Remove", [etcd.replicaRemoveRequestWire, etcd.replicasResponseWire]);
-  readonly promote = this.#method("/pyralog.cluster.v1.Replication/Promote", [etcd.replicaPromoteRequestWire, etcd.replicaPromoteResponseWire]);
-  readonly increment = this.#method("/pyralog.cluster.v1.Crdt/Increment", [etcd.incrementRequestWire, etcd.crdtResponseWire]);
-  readonly changeSet = this.#method("/pyralog.cluster.v1.Crdt/ChangeSet", [etcd.changeSetRequestWire, etcd.crdtResponseWire]);
-  readonly conflicts = this.#method("/pyralog.cluster.v1.Crdt/Conflicts", [etcd.conflictsRequestWire, etcd.conflictsResponseWire]);
-  readonly range = this.#method("/etcdserverpb.KV/Range", [etcd.rangeRequestWire, etcd.rangeResponseWire]);
+  readonly add = this.#method("/pyralog.cluster.v1.Replication/Add", [
+    etcd.replicaAddRequestWire,
+    etcd.replicasResponseWire,
+  ]);
+  readonly list = this.#method("/pyralog.cluster.v1.Replication/List", [
+    etcd.replicaListRequestWire,
+    etcd.replicasResponseWire,
+  ]);
+  readonly remove = this.#method("/pyralog.cluster.v1.Replication/Remove", [
+    etcd.replicaRemoveRequestWire,
+    etcd.replicasResponseWire,
+  ]);
+  readonly promote = this.#method("/pyralog.cluster.v1.Replication/Promote", [
+    etcd.replicaPromoteRequestWire,
+    etcd.replicaPromoteResponseWire,
+  ]);
+  readonly increment = this.#method("/pyralog.cluster.v1.Crdt/Increment", [
+    etcd.incrementRequestWire,
+    etcd.crdtResponseWire,
+  ]);
+  readonly changeSet = this.#method("/pyralog.cluster.v1.Crdt/ChangeSet", [
+    etcd.changeSetRequestWire,
+    etcd.crdtResponseWire,
+  ]);
+  readonly conflicts = this.#method("/pyralog.cluster.v1.Crdt/Conflicts", [
+    etcd.conflictsRequestWire,
+    etcd.conflictsResponseWire,
+  ]);
+  readonly range = this.#method("/etcdserverpb.KV/Range", [
+    etcd.rangeRequestWire,
+    etcd.rangeResponseWire,
+  ]);
   readonly txn = this.#method("/etcdserverpb.KV/Txn", [etcd.txnRequestWire, etcd.txnResponseWire]);
-  readonly putWith = this.#method("/etcdserverpb.KV/Put", [etcd.putRequestWire, etcd.putResponseWire]);
-  readonly deleteRange = this.#method("/etcdserverpb.KV/DeleteRange", [etcd.deleteRangeRequestWire, etcd.deleteRangeResponseWire]);
+  readonly putWith = this.#method("/etcdserverpb.KV/Put", [
+    etcd.putRequestWire,
+    etcd.putResponseWire,
+  ]);
+  readonly deleteRange = this.#method("/etcdserverpb.KV/DeleteRange", [
+    etcd.deleteRangeRequestWire,
+    etcd.deleteRangeResponseWire,
+  ]);
 
   /** `name=value`, below the prefix. */
   put(record: string): Promise<etcd.PutResponse> {

@@ -7,7 +7,6 @@ import type { SoakOptions, SoakReport } from "./suite.ts";
 const seedsCount = 200;
 const processesMax = 2;
 const sayEvery = 20;
-const worker = fileURLToPath(new URL("cluster-worker.ts", import.meta.url));
 
 export interface ClusterReport {
   readonly seed: number;
@@ -16,7 +15,16 @@ export interface ClusterReport {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-export async function soakCluster({ seed: first, say }: SoakOptions): Promise<SoakReport> {
+export function soakCluster(options: SoakOptions): Promise<SoakReport> {
+  return soakSeeds(options, new URL("cluster-worker.ts", import.meta.url));
+}
+
+/** The same number of seeds of clusters that replicate. */
+export function soakReplication(options: SoakOptions): Promise<SoakReport> {
+  return soakSeeds(options, new URL("replication-worker.ts", import.meta.url));
+}
+
+async function soakSeeds({ seed: first, say }: SoakOptions, worker: URL): Promise<SoakReport> {
   const reports: ClusterReport[] = [];
   const seeds = Array.from({ length: seedsCount }, (_, index) => first + index);
   const take = (report: ClusterReport): void => {
@@ -25,7 +33,7 @@ export async function soakCluster({ seed: first, say }: SoakOptions): Promise<So
     if (reports.length % sayEvery === 0) say(`${reports.length} of ${seedsCount} seeds`);
   };
   const count = Math.min(processesMax, availableParallelism());
-  await Promise.all(Array.from({ length: count }, () => runWorker(seeds, take)));
+  await Promise.all(Array.from({ length: count }, () => runWorker(worker, { seeds, take })));
   const broken = reports.filter(({ failure }) => failure !== "");
   return {
     seeds: `${first}–${first + seedsCount - 1}`,
@@ -35,8 +43,11 @@ export async function soakCluster({ seed: first, say }: SoakOptions): Promise<So
 }
 
 /** One process after seed and seed, until none is left. */
-function runWorker(seeds: number[], take: (report: ClusterReport) => void): Promise<void> {
-  const child = fork(worker, { stdio: "inherit" });
+function runWorker(
+  worker: URL,
+  { seeds, take }: { readonly seeds: number[]; readonly take: (report: ClusterReport) => void },
+): Promise<void> {
+  const child = fork(fileURLToPath(worker), { stdio: "inherit" });
   let isEnough = false;
   const handOut = (): void => {
     const seed = seeds.shift();

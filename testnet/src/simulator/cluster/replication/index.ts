@@ -8,4 +8,3 @@ export {
   type ReplicationSeedOptions,
 } from "./options.ts";
 export { runReplicationSeed, type ReplicationSeedResult } from "./run-replication-seed.ts";
-export { SimFederation, type Site } from "./sim-federation.ts";
