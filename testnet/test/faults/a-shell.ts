@@ -35,9 +35,11 @@ export class Shell {
       PYRALOG_RPC_LADDR: at(1),
       PYRALOG_CLUSTER_LADDR: at(2),
       PYRALOG_CLUSTER_PEER_LADDR: at(3),
+      PYRALOG_FEDERATION_LADDR: at(4),
       PYRALOG_ETHEREUM_LADDR: at(7),
       PYRALOG_INSTRUMENTATION_PROMETHEUS_LISTEN_ADDR: at(8),
       ADDRESS: `127.0.0.1:${port}`,
+      FEDERATION: `127.0.0.1:${port + 4}`,
       RPC: this.rpc,
     };
   }
