@@ -44,7 +44,13 @@ export async function createNodeHome(plan: NodePlan, around: Around): Promise<No
     validatorKey: failover?.validatorKey ?? createValidatorKey(),
     agentKey: agentKeyIn(others.map(({ home }) => home)),
     genesis: inherited.mode === "network" ? textFromFile(readFileSync(from.genesis)) : undefined,
-    settings: { moniker: node.name, ...inherited, ...settingsOf(node, nodes), ...settings },
+    settings: {
+      moniker: node.name,
+      "p2p.pex": false,
+      ...inherited,
+      ...settingsOf(node, nodes),
+      ...settings,
+    },
   });
   if (existsSync(from.upgrades)) copyFileSync(from.upgrades, to.upgrades);
   if (failover !== undefined) copyFileSync(failover.file, failoverPath(unfinished));

@@ -154,8 +154,6 @@ export function settingsOf(
     "p2p.persistent_peers": peers
       .map(({ peerId, p2pPort }) => `${peerId}@127.0.0.1:${p2pPort}`)
       .join(","),
-    // The list of persistent peers is complete.
-    "p2p.pex": "false",
     "federation.laddr": `tcp://127.0.0.1:${node.federationPort}`,
     "federation.name": node.cluster,
     "federation.seeds": peers

@@ -75,6 +75,8 @@ export async function writeHomes(
       moniker: node.name,
       mode,
       "cluster.token": token,
+      // The list of persistent peers is complete.
+      "p2p.pex": false,
       "rollup.sequencer": isSequencer,
     };
     await createHome({ ...node, genesis, settings: { ...own, ...settingsOf(node, nodes) } });
