@@ -26,6 +26,12 @@ async function syncInfo(node = rpc): Promise<JsonNode> {
   return new JsonNode(await node.call("status").catch(() => undefined)).get("sync_info");
 }
 
+/** As `HEIGHT:HASH`. */
+async function latestBlock(node: typeof rpc): Promise<string> {
+  const head = await syncInfo(node);
+  return `${head.get("latest_block_height").text()}:${head.get("latest_block_hash").text()}`;
+}
+
 function printed({ status, stdout, stderr }: SpawnSyncReturns<string>): string {
   assert.equal(status, 0, stderr);
   return stdout;
@@ -44,7 +50,6 @@ describe("a node that joins by state sync", function () {
   const home = join(root, "joiner");
   const node = new NodeProcess({ name: "joiner", home, settings: {}, exited: () => undefined });
   let network: LocalNetwork;
-  let trust = "";
   let registration: readonly string[] = [];
 
   const pyralogd = (...args: readonly string[]): SpawnSyncReturns<string> =>
@@ -63,8 +68,7 @@ describe("a node that joins by state sync", function () {
     wallet("tx", "send", "bob", "5pyr", "--from", "alice");
     const member = createRpc(network.rpc(0));
     await until(async () => (await syncInfo(member)).get("latest_block_height").int64() >= 10n);
-    const head = await syncInfo(member);
-    trust = `${head.get("latest_block_height").text()}:${head.get("latest_block_hash").text()}`;
+    const trust = await latestBlock(member);
     const stake = ["--moniker", "c1", "--stake", "10pyr", "--from", "bob"];
     const said = printed(pyralogd("join", network.rpc(0), "--trust", trust, ...stake, ...settings));
     registration = said.trim().split("\n").at(-1)?.trim().split(/\s+/).slice(1) ?? [];
@@ -111,7 +115,8 @@ describe("a node that joins by state sync", function () {
     assert.deepEqual((await askEthereum("eth_getLogs", {})).get("result").value, []);
   });
 
-  it("proves a balance to the wallet, with a witness", () => {
+  it("proves a balance to the wallet, with a witness", async () => {
+    const trust = await latestBlock(rpc);
     const read = ["account", "balance", "bob", "--node", url];
     const proved = wallet(...read, "--verify", "--trust", trust, "--witness", network.rpc(0));
     const { verified, ...answer } = JSON.parse(proved);
