@@ -15,10 +15,9 @@ import type { AgentKeys, Config } from "#config";
 import { createAsking } from "#federation/cross-cluster";
 import type { Clock, Log, Metrics, Table, Timers } from "#ports";
 import { runSliced, type Node } from "#validator/drivers";
-import type { SequencerOptions } from "#validator/sequencer";
 import { sendBatches } from "./batch-sender.ts";
 import { Channel } from "./channel.ts";
-import type { MainSide, ThreadSide } from "./sides.ts";
+import type { MainSide, ThreadOrder, ThreadSide } from "./sides.ts";
 import { PoolStore } from "./pool-store.ts";
 
 export interface SequencerParts {
@@ -130,7 +129,8 @@ export class SequencerHost {
     const payer = this.#key.address;
     const payerAddress = bech32FromBytes({ prefix: found.value.bech32Prefix, bytes: payer });
     const table = await this.#parts.openTable(this.#path, { log });
-    const workerData: SequencerOptions = { ...config.rollup, chainId, payer, payerAddress };
+    const keyFolder = `${config.paths.data}/proving-keys`;
+    const workerData: ThreadOrder = { ...config.rollup, chainId, payer, payerAddress, keyFolder };
     const thread = new Worker(new URL("./thread.ts", import.meta.url), { workerData });
     const side = this.#mainSide({ store: new PoolStore(table), address: payerAddress });
     const channel = new Channel<ThreadSide>(thread, side);

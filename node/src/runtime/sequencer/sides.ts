@@ -1,7 +1,12 @@
 /** What the node's main thread and the sequencer's thread offer each other. */
 import type { AskSequencer } from "#api/comet";
 import type { Log, Metrics } from "#ports";
-import type { OperationStore, SequencerPorts } from "#validator/sequencer";
+import type { OperationStore, SequencerOptions, SequencerPorts } from "#validator/sequencer";
+
+export interface ThreadOrder extends SequencerOptions {
+  /** Where proving keys go if the user's cache cannot be written, as under a service manager. */
+  readonly keyFolder: string;
+}
 
 export type MainSide = Pick<SequencerPorts, "query" | "submit"> &
   OperationStore &

@@ -6,16 +6,21 @@ import { performance } from "node:perf_hooks";
 import { parentPort, workerData } from "node:worker_threads";
 import { defined } from "@pyralog/chain/base";
 import { prepareKey, proveCircuit } from "@pyralog/circuits/prover";
-import { SequencerDriver, type SequencerOptions, type SequencerProver } from "#validator/sequencer";
+import { SequencerDriver, type SequencerProver } from "#validator/sequencer";
 import { Channel } from "./channel.ts";
-import type { MainSide, ThreadSide } from "./sides.ts";
+import type { MainSide, ThreadOrder, ThreadSide } from "./sides.ts";
+
+// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the main thread sends it
+const order = workerData as ThreadOrder;
+const folder = order.keyFolder;
 
 const prover: SequencerProver = {
   async prepareKey({ batchSize, ...options }) {
-    await prepareKey({ name: "rollup", batchSize }, options);
+    await prepareKey({ name: "rollup", batchSize }, { ...options, folder });
   },
   async prove({ input }, { batchSize, ...options }) {
-    return (await proveCircuit({ circuit: { name: "rollup", batchSize }, input }, options)).proof;
+    const circuit = { name: "rollup", batchSize } as const;
+    return (await proveCircuit({ circuit, input }, { ...options, folder })).proof;
   },
 };
 
@@ -25,8 +30,7 @@ const main = new Channel<MainSide>(defined(parentPort ?? undefined, "this is a t
   stop: async () => (await driver).stop(),
 } satisfies ThreadSide);
 
-// oxlint-disable-next-line typescript/no-unsafe-type-assertion -- the main thread sends it
-const driver: Promise<SequencerDriver> = SequencerDriver.open(workerData as SequencerOptions, {
+const driver: Promise<SequencerDriver> = SequencerDriver.open(order, {
   query: (path, data) => main.call("query", path, data),
   submit: (message) => main.call("submit", message),
   store: {
