@@ -21,7 +21,7 @@ import { RecordFile } from "./record-file.ts";
 import { createDraft, keepDraft, removeDraft } from "./snapshots.ts";
 import { writeTree } from "./tree-file.ts";
 
-interface Selection extends DataPlace {
+export interface Selection extends DataPlace {
   readonly prefix: string;
   /** The current one unless given. */
   readonly revision: string | undefined;

@@ -26,7 +26,7 @@ interface Choice {
   readonly owner?: string | undefined;
 }
 
-interface ProveOptions extends Pick<Choice, "root" | "revision"> {
+export interface ProveOptions extends Pick<Choice, "root" | "revision"> {
   readonly key: string;
   readonly isBase64: boolean;
   /** Standard output unless given. */
