@@ -167,5 +167,7 @@ export const commandWire = message("pyralog.cluster.ReplicaCommand", {
   write: optional(15, writeWire),
   increment: optional(16, etcd.incrementRequestWire),
   changeSet: optional(17, etcd.changeSetRequestWire),
+  /** Gives the next keys that were there before replication a state. */
+  trackMore: bool(18),
 });
 export type Command = MessageValue<typeof commandWire>;

@@ -21,6 +21,7 @@ export { replicaLimits } from "./limits.ts";
 export {
   boundsOf,
   describePrefix,
+  hasStates,
   isActiveActive,
   isHome,
   isNewerPlacement,

@@ -15,6 +15,9 @@ export const replicaLimits = Object.freeze({
   /** The change log is cut beyond either. A peer that is further behind is repaired by digests. */
   logRevisionsMax: 200_000,
   logBytesMax: 64 * mebibyte,
+  /** Keys that were there before replication get their states so many in an entry. */
+  trackedKeysMax: 2048,
+  trackedBytesMax: 2 * mebibyte,
   /** A batch ends after the transaction that fills it. */
   batchBytes: 512 * 1024,
   /** A larger transaction, such as the deletion of a long range, arrives in parts. */

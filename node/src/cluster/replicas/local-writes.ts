@@ -1,5 +1,6 @@
 /** Turns what clients write to a replicated prefix into changes of CRDT states. */
 import {
+  bytesFromLatin1,
   bytesFromText,
   emptyBytes,
   latin1FromBytes,
@@ -18,9 +19,9 @@ import {
   type Stamp,
 } from "#cluster/crdt";
 import { ClusterError, keysPerStep, type Version } from "#cluster/mvcc";
+import { newestOf } from "./change-log.ts";
 import {
   commit,
-  eachKey,
   nextStamp,
   observe,
   renewActor,
@@ -76,29 +77,53 @@ function logWrite(
 }
 
 /**
- * Gives the keys that are there a state. Their time is the earliest, so any real write wins.
+ * From now on the prefix's keys have states.
  * @yields between batches of keys
  */
 export function* track(context: Context, replica: Replica): Work<void> {
   if (replica.isTracked) return;
-  let stamp = { ...nextStamp(context, replica), time: 1 };
-  let last: Stamp | undefined;
-  const visit = (version: Version): void => {
-    logWrite(context, { replica, version, stamp });
-    // A dot for each key makes the backlog of an initial copy count keys.
-    [last, stamp] = [stamp, { ...stamp, counter: stamp.counter + 1 }];
-  };
-  yield* eachKey(context, { range: replica.range, visit });
-  if (last !== undefined) observe(replica, last);
   replica.isTracked = true;
+  replica.trackingFrom = replica.prefix;
+  yield* trackMore(context, replica);
+}
+
+/**
+ * Gives some of the keys that were there a state; clients' writes go on between such entries. The
+ * time of these states is the earliest, so any real write wins.
+ * @yields between batches of keys
+ */
+export function* trackMore(context: Context, replica: Replica): Work<void> {
+  if (replica.trackingFrom.length === 0) return;
+  const range = { from: latin1FromBytes(replica.trackingFrom), to: replica.range.to };
+  const first = nextStamp(context, replica);
+  let [count, bytes, next] = [0, 0, ""];
+  const isFull = (): boolean =>
+    count >= replicaLimits.trackedKeysMax || bytes >= replicaLimits.trackedBytesMax;
+  // Key by key, because members differ in the deleted keys that their batches still hold.
+  for (const batch of context.keyspace.versions.batches(range)) {
+    for (const version of batch.flatMap((history) => newestOf(history) ?? [])) {
+      const { key } = version.history;
+      if (isFull()) next ||= key;
+      if (isFull() || context.log.stateOf(key) !== undefined) continue;
+      // A dot for each key makes the backlog of an initial copy count keys.
+      const stamp = { actor: first.actor, counter: first.counter + count++, time: 1 };
+      logWrite(context, { replica, version, stamp });
+      bytes += version.bytes;
+    }
+    if (next !== "") break;
+    yield;
+  }
+  observe(replica, { ...first, counter: first.counter + count - 1 });
+  replica.trackingFrom = bytesFromLatin1(next);
   context.log.endRevision();
-  // No peer has a position before these changes, and they are too many for one transaction.
+  // These changes are no transactions: a peer gets them by a repair.
   replica.trimmed = replica.logged;
 }
 
 /** @yields between batches of keys */
 export function* untrack(context: Context, replica: Replica): Work<void> {
   replica.isTracked = false;
+  replica.trackingFrom = emptyBytes;
   renewActor(context, replica);
   for (const keys of context.log.keysIn(replica.range)) {
     for (const key of keys) context.log.erase(replica, key);
@@ -114,8 +139,7 @@ export function* untrack(context: Context, replica: Replica): Work<void> {
 export function* increment(context: Context, { key, delta }: etcd.IncrementRequest): Work<Updated> {
   const replica = authorized(context, { key, type: etcd.replicaType.counter });
   if (replica.kind === "refused") return replica;
-  const state = context.log.stateOf(latin1FromBytes(key)) ?? absent;
-  const sum = (integerFrom(valueOf(replica.value.type, state) ?? emptyBytes) ?? 0n) + delta;
+  const sum = (integerFrom(shownAt(context, latin1FromBytes(key)) ?? emptyBytes) ?? 0n) + delta;
   if (BigInt.asIntN(64, sum) !== sum) {
     return refused(new ClusterError("REPLICA_VALUE_INVALID", "the counter would exceed 64 bits"));
   }
@@ -129,7 +153,8 @@ export function changeSet(context: Context, request: etcd.ChangeSetRequest): Upd
   if (found.kind === "refused") return found;
   const [replica, key] = [found.value, latin1FromBytes(request.key)];
   const stamp = nextStamp(context, replica);
-  const before = context.log.stateOf(key) ?? absent;
+  // A set that was there before replication may have no state yet.
+  const before = context.log.stateOf(key) ?? afterWrite(absent, { type: replica.type, stamp, value: shownAt(context, key) });
   const state = afterSetChange(before, { ...request, stamp });
   const value = valueOf(replica.type, state);
   const { setElementBytesMax, setBytesMax } = replicaLimits;
@@ -146,6 +171,11 @@ export function changeSet(context: Context, request: etcd.ChangeSetRequest): Upd
     context.changed(replica);
   }
   return ok(value ?? bytesFromText("[]"));
+}
+
+function shownAt(context: Context, key: string): Uint8Array | undefined {
+  const version = newestOf(context.keyspace.versions.history(key));
+  return version && valueIn(context, version);
 }
 
 /** The user must be allowed to write the key and, since the value is returned, to read it. */

@@ -24,7 +24,7 @@ import type { Cause } from "./change-log.ts";
 import { checkBatch, type Part } from "./check-batch.ts";
 import type { Batch, Merge } from "./commands.ts";
 import { commit, nextStamp, observe, show, type Context } from "./context.ts";
-import { isActiveActive, mirrorSourceOf, type Link, type Replica } from "./replica.ts";
+import { hasStates, isActiveActive, mirrorSourceOf, type Link, type Replica } from "./replica.ts";
 
 interface Incoming {
   readonly replica: Replica;
@@ -59,7 +59,7 @@ function isNext({ replica, link, command }: Incoming): boolean {
   const isAllowed =
     !replica.isFenced || (link === mirrorSourceOf(replica) && batch.transactions.length === 0);
   const isCurrent = ownActor === replica.actor && epoch === replica.placement.epoch;
-  return isInOrder && isAllowed && isCurrent && replica.isTracked;
+  return isInOrder && isAllowed && isCurrent && hasStates(replica);
 }
 
 interface Arrival {

@@ -19,6 +19,7 @@ import {
 } from "./context.ts";
 import { track, untrack } from "./local-writes.ts";
 import {
+  hasStates,
   isHome,
   isNewerPlacement,
   linkOf,
@@ -42,7 +43,7 @@ export function* release(
 ): Work<ClusterError | undefined> {
   const { placement, seen, self } = replica;
   if (placement.home.id === link.id) return undefined;
-  if (!replica.isServing || !replica.isTracked) return new ClusterError("REPLICA_MOVING");
+  if (!replica.isServing || !hasStates(replica)) return new ClusterError("REPLICA_MOVING");
   const locked = context.lockOf(replica.range);
   if (locked !== undefined) return locked;
   if (yield* hasLeasedKeys(context, replica.range)) {

@@ -103,6 +103,8 @@ export const replicaWire = message("pyralog.cluster.Replica", {
   unreplicated: safeUint64(24),
   /** The actor id before the last renewal, to name this cluster in conflicts. */
   formerActor: safeUint64(25),
+  /** Keys from this one on may have no state yet; empty once all have. */
+  trackingFrom: bytes(26),
 });
 
 export interface Replica extends Mutable<MessageValue<typeof replicaWire>> {
@@ -114,7 +116,7 @@ export interface Replica extends Mutable<MessageValue<typeof replicaWire>> {
 
 export function createReplica(stored: MessageValue<typeof replicaWire>): Replica {
   const key = latin1FromBytes(stored.prefix);
-  return { ...stored, prefix: bytesFromLatin1(key), key, range: rangeOfPrefix(key) };
+  return { ...stored, prefix: bytesFromLatin1(key), trackingFrom: stored.trackingFrom.slice(), key, range: rangeOfPrefix(key) };
 }
 
 export function rangeOfPrefix(prefix: string): KeyRange {
@@ -146,6 +148,11 @@ export function rangeFromBounds({ key, range }: Replica, bounds: Bounds): KeyRan
 
 export function isActiveActive({ mode }: Pick<Replica, "mode">): boolean {
   return mode === etcd.replicaMode.activeActive;
+}
+
+/** Whether all its keys have states, so that they can be exchanged with peers. */
+export function hasStates({ isTracked, trackingFrom }: Replica): boolean {
+  return isTracked && trackingFrom.length === 0;
 }
 
 export function isHome({ placement, self }: Replica): boolean {

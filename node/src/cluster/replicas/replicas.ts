@@ -24,7 +24,7 @@ import { configure, remove } from "./configure.ts";
 import { ConflictLog } from "./conflict-log.ts";
 import { renewActor, type Context, type Host } from "./context.ts";
 import { applyForwarded } from "./forwarded-writes.ts";
-import { capture, changeSet, increment, track } from "./local-writes.ts";
+import { capture, changeSet, increment, track, trackMore } from "./local-writes.ts";
 import { mergeBatch } from "./merge-batch.ts";
 import { adopt, dropCopy, force, hasSpareCopy, release, settle } from "./promotion.ts";
 import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
@@ -186,6 +186,7 @@ export class Replicas {
     const context = this.#context;
     if (command.remove !== undefined) return yield* remove(context, { replica, ...command.remove });
     if (command.force !== undefined) return force(context, { replica, ...command.force });
+    if (command.trackMore) yield* trackMore(context, replica);
     if (command.prepare !== undefined) {
       replica.isPreparing = command.prepare.isPreparing && !replica.isServing;
       if (replica.isPreparing) yield* track(context, replica);

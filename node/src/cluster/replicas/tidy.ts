@@ -17,6 +17,8 @@ interface Leading {
   readonly nowMs: number;
   /** A cluster that was down itself must first give its peers time to connect. */
   readonly leadingMs: number;
+  /** The log must not keep a cluster without space from getting some back. */
+  readonly isOutOfSpace: boolean;
   readonly logRevisionsMax?: number | undefined;
 }
 
@@ -64,6 +66,7 @@ function trimOf({ log, routes }: State, leading: Leading): number {
   const { logRevisionsMax = replicaLimits.logRevisionsMax } = leading;
   const { position, trimmed, liveBytes } = log;
   const logBytes = log.store.bytes - liveBytes;
+  if (leading.isOutOfSpace && logBytes > 0) return position;
   let acknowledged = position;
   for (const replica of routes.all) {
     for (const link of holders(replica)) {

@@ -3,6 +3,7 @@ import { counterOf, isVersionVector } from "#cluster/crdt";
 import { ClusterError } from "#cluster/mvcc";
 import {
   describePrefix,
+  hasStates,
   isActiveActive,
   isNewerPlacement,
   linkOf,
@@ -79,14 +80,15 @@ export class Binding {
   }
 }
 
-function termsOf({ actor, placement, isTracked, isServing, isFenced, mode }: Replica): string {
+function termsOf(replica: Replica): string {
+  const { actor, placement, isTracked, isServing, isFenced, mode } = aboutOf(replica);
   const { epoch, lineage } = placement;
   return `${actor} ${epoch} ${lineage} ${isTracked} ${isServing} ${isFenced} ${mode}`;
 }
 
 export function aboutOf(replica: Replica): About {
-  const { mode, type, placement, actor, seen, isTracked, isServing, isFenced } = replica;
-  return { mode, type, placement, actor, seen, isTracked, isServing, isFenced };
+  const { mode, type, placement, actor, seen, isServing, isFenced } = replica;
+  return { mode, type, placement, actor, seen, isTracked: hasStates(replica), isServing, isFenced };
 }
 
 export function isSamePlacement({ placement }: Replica, theirs: About): boolean {

@@ -4,7 +4,7 @@
  */
 import { dominates } from "#cluster/crdt";
 import { ClusterError } from "#cluster/mvcc";
-import { isActiveActive, type Batch } from "#cluster/replicas";
+import { hasStates, isActiveActive, type Batch } from "#cluster/replicas";
 import type { ClusterStream } from "#ports";
 import { aboutOf, Binding, isSamePlacement, mismatchOf } from "./handshake.ts";
 import { linkLimits } from "./limits.ts";
@@ -108,7 +108,7 @@ class Publisher {
 
   async #sendChanges(): Promise<void> {
     const { replica } = this.#binding;
-    const isFlowing = this.#report.wantsChanges && replica.isTracked && !replica.isFenced;
+    const isFlowing = this.#report.wantsChanges && hasStates(replica) && !replica.isFenced;
     let place: Place = { position: this.#cursorOf(this.#report), passed: 0 };
     let { verified } = this.#report;
     // The subscriber's version vector must be complete before digests are compared again.

@@ -1,8 +1,8 @@
 /** One member's replication: routes its clients' requests, and runs the links to other clusters. */
 import { assert, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, type Outcome } from "#cluster/mvcc";
-import { planTidy, type Command, type Link } from "#cluster/replicas";
+import { alarmType, ClusterError, type Outcome } from "#cluster/mvcc";
+import { planTidy, type Command, type Link, type Replica } from "#cluster/replicas";
 import { LinkError } from "#ports";
 import { Administration } from "./administration.ts";
 import { Calls } from "./calls.ts";
@@ -25,6 +25,7 @@ export class Replicator {
   readonly #calls: Calls;
   readonly #forwarder: Forwarder;
   readonly #subscribed = new Set<Link>();
+  #isTracking = false;
   #leadingSinceMs: number | undefined;
   #tidiedAtMs = 0;
   #cancelTick: () => void = () => undefined;
@@ -148,6 +149,21 @@ export class Replicator {
     this.#cancelTick = parts.given.timers.after(linkLimits.tickMs, () => this.#tick());
   }
 
+  /** One entry at a time, so that clients' writes get their turn. */
+  async #track(): Promise<void> {
+    const parts = this.#parts;
+    const next = (): Replica | undefined =>
+      parts.replicas.routes.all.find(({ trackingFrom }) => trackingFrom.length > 0);
+    this.#isTracking = true;
+    try {
+      for (let replica = next(); replica !== undefined && parts.isLeader; replica = next()) {
+        await parts.command({ prefix: replica.prefix, trackMore: true });
+      }
+    } finally {
+      this.#isTracking = false;
+    }
+  }
+
   #lead(): void {
     const parts = this.#parts;
     const { replicas, monotonicMs } = parts;
@@ -159,11 +175,13 @@ export class Replicator {
         parts.spawn(subscribe(parts, binding).finally(() => this.#subscribed.delete(link)));
       }
     }
+    if (!this.#isTracking) parts.spawn(this.#track());
     if (monotonicMs - this.#tidiedAtMs < linkLimits.tidyMs) return;
     this.#tidiedAtMs = monotonicMs;
     const { logRevisionsMax } = parts.given;
     const leadingMs = monotonicMs - this.#leadingSinceMs;
-    const tidy = planTidy(replicas, { nowMs: parts.wallMs, leadingMs, logRevisionsMax });
+    const isOutOfSpace = parts.member.machine.alarms.raised(alarmType.noSpace).length > 0;
+    const tidy = planTidy(replicas, { nowMs: parts.wallMs, leadingMs, isOutOfSpace, logRevisionsMax });
     // After a restore any entry gives the prefixes their new actor ids.
     if (tidy === undefined && !replicas.isRestored) return;
     parts.spawn(parts.command({ tidy: tidy ?? { trim: 0, evictions: [] } }));

@@ -125,10 +125,10 @@ class Subscriber {
 
   #report(): Report {
     const { replica, link } = this.#binding;
-    const { prefix, generation, isTracked, isFenced } = replica;
+    const { prefix, generation, isFenced } = replica;
     const { cursorActor, cursor, verified } = link;
-    const wantsChanges = isTracked && (!isFenced || link === mirrorSourceOf(replica));
     const about = aboutOf(replica);
+    const wantsChanges = about.isTracked && (!isFenced || link === mirrorSourceOf(replica));
     return { prefix, about, wantsChanges, cursorActor, cursor, generation, verified };
   }
 

@@ -114,14 +114,16 @@ for (const [name, type] of Object.entries(etcd.replicaType)) {
   });
 }
 
-describe("concurrent writes", () => {
-  const by = (actor: number, time: number): Stamp => ({ actor, counter: time, time });
-  const put = (type: number, [stamp, value]: readonly [Stamp, string?]): KeyState =>
+const by = (actor: number, time: number): Stamp => ({ actor, counter: time, time });
+
+const put = (type: number, [stamp, value]: readonly [Stamp, string?]): KeyState =>
     afterWrite(absent, {
       type,
       stamp,
       value: value === undefined ? undefined : bytesFromText(value),
     });
+
+describe("concurrent writes", () => {
 
   it("leave the later one under last-writer-wins, a deletion too", () => {
     const early = put(lww, [by(2, 1), "early"]);

@@ -16,6 +16,9 @@ export const { activePassive, activeActive, remote } = etcd.replicaMode;
 export const prefix: Uint8Array = bytesFromText("/p/");
 const everything = { key: prefix, rangeEnd: bytesFromText("/p0") };
 
+const isSettled = ({ state, backlog }: etcd.ReplicaPeer): boolean =>
+      backlog === 0 && (state === "streaming" || state === "connected");
+
 /** Runs a test with three clusters, c0 to c2. */
 export function federated(test: (federation: Federation) => Promise<void>): () => Promise<void> {
   return async () => {
@@ -70,8 +73,6 @@ export class Federation {
   /** Heals the network, and waits until every peer has acknowledged everything. */
   readonly settled = async (): Promise<void> => {
     this.network.heal();
-    const isSettled = ({ state, backlog }: etcd.ReplicaPeer): boolean =>
-      backlog === 0 && (state === "streaming" || state === "connected");
     for (let looks = 0; looks < 2; looks++) {
       await this.sleep(600);
       await this.until(() =>

@@ -116,13 +116,12 @@ describe("a planned promotion", () => {
     federated(async ({ c0, c1, c2, sites, share, settled }) => {
       await share([activePassive, activePassive, remote]);
       const old = (await c0.put("k=1")).header?.revision ?? 0n;
-      let [count, isOver] = [0, false];
+      let count = 0;
       const writer = async (): Promise<void> => {
-        for (; !isOver || count < 20; count++) await (count % 2 ? c0 : c2).put(`w${count}=1`);
+        for (; c1.status?.role !== "home" || count < 20; count++) await (count % 2 === 1 ? c0 : c2).put(`w${count}=1`);
       };
       const writing = writer();
       const { replica, oldHomeName } = await c1.promote();
-      isOver = true;
       await writing;
       await settled();
       assert.deepEqual([replica?.role, replica?.epoch, oldHomeName], ["home", 2, "c0"]);
@@ -149,7 +148,7 @@ describe("a planned promotion", () => {
       await settled();
       await until(() => c1.backend.machine.replicas.log.liveBytes === 0);
       assert.deepEqual([c0.status?.keys, await c0.records()], [0, ["k=1"]]);
-      await until(() => [atOld, atNew, atThird].every((heard) => heard.at(-1)?.canceled));
+      await until(() => [atOld, atNew, atThird].every((heard) => heard.at(-1)?.canceled === true));
       assert.deepEqual(
         atOld.flatMap(({ events }) => events),
         [],

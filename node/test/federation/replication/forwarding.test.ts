@@ -159,6 +159,10 @@ describe("an active-passive prefix", () => {
   );
 });
 
+const user = (name: string) => ({
+        authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name },
+      });
+
 describe("a remote prefix", () => {
   it(
     "is read, written and watched at its home, with the home's revisions",
@@ -212,9 +216,6 @@ describe("a remote prefix", () => {
     federated(async ({ c0, c1, share, until }) => {
       await c0.put("k=1");
       await share(sharded);
-      const user = (name: string) => ({
-        authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name },
-      });
       const perm = {
         permType: etcd.permissionType.read,
         key: keyOf("k"),

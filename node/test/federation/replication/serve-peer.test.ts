@@ -31,6 +31,8 @@ async function refusalOf({ network }: Site, fields: Partial<Call>): Promise<stri
   return reply.code === "" ? forwardedResultWire.decode(reply.value).code : reply.code;
 }
 
+const write = (sequence: number) => ({ ...writeWire.empty(), session: 1, sequence });
+
 describe("a peer", () => {
   it(
     "reaches no key outside the prefixes that are shared with it",
@@ -38,7 +40,6 @@ describe("a peer", () => {
       await c0.put("/secret=1");
       await share([remote, remote]);
       const wide = { key: prefix, rangeEnd: Uint8Array.of(0) };
-      const write = (sequence: number) => ({ ...writeWire.empty(), session: 1, sequence });
       for (const call of [
         { range: { ...etcd.rangeRequestWire.empty(), ...wide } },
         { watch: { ...etcd.watchCreateRequestWire.empty(), ...wide } },
