@@ -38,6 +38,7 @@ export async function runWithoutChain(parts: {
     log: parts.logOptions,
     links,
     chain: undefined,
+    metrics,
     inDoubt: new InDoubtCount(metrics),
     failed,
   });

@@ -40,31 +40,29 @@ async function first({ harness, seeds }: ProbeJob): Promise<Finding | null> {
 
 async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"> | undefined> {
   switch (harness.kind) {
-    case "simulator": {
-      const { violation } = await runSeed(drawOptions(seed, harness.fixed));
-      return violation === undefined ? undefined : described(violation);
-    }
-    case "cluster": {
-      const { violation } = await runClusterSeed(drawClusterOptions(seed, harness.fixed));
-      return violation === undefined ? undefined : described(violation);
-    }
-    case "across": {
-      const { violation } = await runAcrossSeed(drawAcrossOptions(seed, harness.fixed));
-      return violation === undefined ? undefined : described(violation);
-    }
-    case "failover": {
-      const { violation } = await runFailoverSeed({ seed, ...harness.fixed });
-      return violation === undefined ? undefined : described(violation);
-    }
-    case "replication": {
-      const { violation } = await runReplicationSeed(drawReplicationOptions(seed, harness.fixed));
-      return violation === undefined ? undefined : described(violation);
-    }
+    case "simulator":
+      return foundIn(await runSeed(drawOptions(seed, harness.fixed)));
+    case "cluster":
+      return foundIn(await runClusterSeed(drawClusterOptions(seed, harness.fixed)));
+    case "across":
+      return foundIn(await runAcrossSeed(drawAcrossOptions(seed, harness.fixed)));
+    case "failover":
+      return foundIn(await runFailoverSeed({ seed, ...harness.fixed }));
+    case "replication":
+      return foundIn(await runReplicationSeed(drawReplicationOptions(seed, harness.fixed)));
     case "twins":
       return runTwins(harness, seed);
     case "test":
       return runTest(harness);
   }
+}
+
+function foundIn({
+  violation,
+}: {
+  readonly violation: Error | undefined;
+}): Omit<Finding, "seed"> | undefined {
+  return violation === undefined ? undefined : described(violation);
 }
 
 /** Schedules that are drawn one by one out of all. */

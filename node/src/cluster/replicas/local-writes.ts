@@ -20,15 +20,7 @@ import {
 } from "#cluster/crdt";
 import { ClusterError, keysPerStep, type Version } from "#cluster/mvcc";
 import { newestOf } from "./change-log.ts";
-import {
-  commit,
-  nextStamp,
-  observe,
-  renewActor,
-  show,
-  valueIn,
-  type Context,
-} from "./context.ts";
+import { commit, nextStamp, observe, renewActor, show, valueIn, type Context } from "./context.ts";
 import { replicaLimits } from "./limits.ts";
 import { isActiveActive, type Replica } from "./replica.ts";
 
@@ -154,7 +146,9 @@ export function changeSet(context: Context, request: etcd.ChangeSetRequest): Upd
   const [replica, key] = [found.value, latin1FromBytes(request.key)];
   const stamp = nextStamp(context, replica);
   // A set that was there before replication may have no state yet.
-  const before = context.log.stateOf(key) ?? afterWrite(absent, { type: replica.type, stamp, value: shownAt(context, key) });
+  const before =
+    context.log.stateOf(key) ??
+    afterWrite(absent, { type: replica.type, stamp, value: shownAt(context, key) });
   const state = afterSetChange(before, { ...request, stamp });
   const value = valueOf(replica.type, state);
   const { setElementBytesMax, setBytesMax } = replicaLimits;

@@ -116,7 +116,13 @@ export interface Replica extends Mutable<MessageValue<typeof replicaWire>> {
 
 export function createReplica(stored: MessageValue<typeof replicaWire>): Replica {
   const key = latin1FromBytes(stored.prefix);
-  return { ...stored, prefix: bytesFromLatin1(key), trackingFrom: stored.trackingFrom.slice(), key, range: rangeOfPrefix(key) };
+  return {
+    ...stored,
+    prefix: bytesFromLatin1(key),
+    trackingFrom: stored.trackingFrom.slice(),
+    key,
+    range: rangeOfPrefix(key),
+  };
 }
 
 export function rangeOfPrefix(prefix: string): KeyRange {

@@ -64,7 +64,10 @@ export class Administration {
     if (home !== undefined && learned !== undefined && learned.home.id !== home.id) {
       throw new ClusterError("REPLICA_CONFLICT", `its home is ${learned.home.name}`);
     }
-    const hasPeerCopy = heard.some(({ mode, isTracked, seen }) => (isTracked || mode !== etcd.replicaMode.remote) && seen.length > 0);
+    const hasPeerCopy = heard.some(
+      ({ mode, isTracked, seen }) =>
+        (isTracked || mode !== etcd.replicaMode.remote) && seen.length > 0,
+    );
     const configure = { request, self, peers, home, learned, hasPeerCopy };
     await this.#retried(locked, () => this.#parts.command({ prefix: request.prefix, configure }));
   }

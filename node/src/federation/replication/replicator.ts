@@ -181,7 +181,12 @@ export class Replicator {
     const { logRevisionsMax } = parts.given;
     const leadingMs = monotonicMs - this.#leadingSinceMs;
     const isOutOfSpace = parts.member.machine.alarms.raised(alarmType.noSpace).length > 0;
-    const tidy = planTidy(replicas, { nowMs: parts.wallMs, leadingMs, isOutOfSpace, logRevisionsMax });
+    const tidy = planTidy(replicas, {
+      nowMs: parts.wallMs,
+      leadingMs,
+      isOutOfSpace,
+      logRevisionsMax,
+    });
     // After a restore any entry gives the prefixes their new actor ids.
     if (tidy === undefined && !replicas.isRestored) return;
     parts.spawn(parts.command({ tidy: tidy ?? { trim: 0, evictions: [] } }));

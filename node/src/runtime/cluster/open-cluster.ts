@@ -10,6 +10,7 @@ import type { RunningFailover } from "../failover/failover.ts";
 import { federationOrderOf } from "../federation/federation-order.ts";
 import { startDiscovery } from "../federation/start-discovery.ts";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
+import type { MetricsRegistry } from "../metrics/metrics.ts";
 import { openChainGateway } from "../open-chain-gateway.ts";
 import { startCluster } from "./start-cluster.ts";
 
@@ -18,6 +19,7 @@ interface Run {
   readonly outer: { readonly clusterEntry?: URL };
   readonly logs: Logs;
   readonly logOptions: LogOptions;
+  readonly metrics: MetricsRegistry;
   readonly links: LinkControl;
   /** Closed from the front. */
   readonly closing: (() => Promise<void>)[];
@@ -83,6 +85,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     links,
     chain,
     inDoubt,
+    metrics: run.metrics,
     membersChanged: (view) => failover?.followCluster(view),
     entry: run.outer.clusterEntry,
     failed,

@@ -3,12 +3,12 @@
  * consensus runs on. It is told what to open, says when it is open, and ends when asked to.
  */
 import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "@pyralog/chain/base";
+import { assert, emptyBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { memberIdOf, peerUrl } from "#cluster/machine";
 import { textFromPeerAddress, textFromTcpAddress } from "#config";
 import { openMember, type ClusterMember } from "#cluster/drivers";
-import { Replicator } from "#federation/replication";
+import { Replicator, replicationMetrics } from "#federation/replication";
 import { createEtcdServer } from "#api/etcd";
 import {
   createLibp2pWire,
@@ -44,6 +44,7 @@ export interface ThreadWorld {
 
 /** RocksDB's own default, four times that of its package. */
 const bufferBytes = 64 * 1024 * 1024;
+const metricsEveryMs = 1_000;
 
 const tell = (news: ClusterEvent): void => parentPort?.postMessage(news);
 const failed = (error: unknown): void => tell({ kind: "failed", error: portableFrom(error) });
@@ -82,6 +83,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   });
   const ports = { clock: systemClock, timers: systemTimers, entropy: systemEntropy };
   const replicator = new Replicator({ ...ports, member, network: federation.network, log, failed });
+  relayMetrics(replicator, "");
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
   const self = await peerIdFromSecretKey(order.secretKey);
@@ -102,6 +104,13 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     // what libp2p leaves behind keeps it for a second more.
     process.exit();
   }
+}
+
+/** Goes on until the thread ends. */
+function relayMetrics(replicator: Replicator, before: string): void {
+  const text = replicationMetrics(replicator.admin.list(emptyBytes));
+  if (text !== before) tell({ kind: "metrics", text });
+  systemTimers.after(metricsEveryMs, () => relayMetrics(replicator, text));
 }
 
 /** The wire asks who may connect, which the member knows: it is opened over that very wire. */

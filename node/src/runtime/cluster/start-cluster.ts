@@ -4,8 +4,9 @@ import { textFromTcpAddress, type DataSetup, type NodeSetup } from "#config";
 import type { ChainGateway } from "#federation/cross-cluster";
 import type { ClusterView } from "#federation/sign-group";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
+import type { MetricsRegistry } from "../metrics/metrics.ts";
 import type { LinkControl, LogOptions } from "#io";
-import type { ObservedWire } from "#ports";
+import type { Discovered, ObservedWire } from "#ports";
 import type { FederationOrder } from "../federation/federation-order.ts";
 import {
   errorFromPortable,
@@ -18,8 +19,7 @@ export interface RunningCluster {
   stop(): Promise<void>;
 }
 
-/** Resolves once clients can connect. @throws PortError, or what else kept the thread from it */
-export function startCluster(parts: {
+interface Parts {
   readonly setup: DataSetup & Partial<Pick<NodeSetup, "genesis">>;
   readonly federation: FederationOrder;
   /** Gets the chain's peers that discovery finds. */
@@ -29,14 +29,54 @@ export function startCluster(parts: {
   /** None where the cluster takes no part in transactions across clusters. */
   readonly chain: ChainGateway | undefined;
   readonly inDoubt: InDoubtCount;
+  readonly metrics: Pick<MetricsRegistry, "relay">;
   readonly membersChanged?: (view: ClusterView) => void;
   /** What the thread runs, if not the usual. */
   readonly entry?: URL | undefined;
   /** It was running and cannot go on. */
   readonly failed: (error: unknown) => void;
-}): Promise<RunningCluster> {
+}
+
+/** Resolves once clients can connect. @throws PortError, or what else kept the thread from it */
+export function startCluster(parts: Parts): Promise<RunningCluster> {
+  const entry =
+    parts.setup.etcd === undefined
+      ? (parts.entry ?? new URL("./thread.ts", import.meta.url))
+      : new URL("./external-etcd-thread.ts", import.meta.url);
+  const thread = new Worker(entry, { workerData: orderOf(parts) });
+  const call = (what: ClusterCall): void => thread.postMessage(what);
+  parts.links.changed((conditions) => call({ kind: "links", conditions }));
+  const ended = new Promise<void>((resolve) => thread.once("exit", () => resolve()));
+  const stop = async (): Promise<void> => {
+    call({ kind: "stop" });
+    await ended;
+  };
+  const suggest = (discovered: Discovered): void => parts.wire?.suggest?.(discovered);
+  return new Promise((resolve, reject) => {
+    let isOpen = false;
+    const fail = (error: unknown): void => {
+      if (isOpen) parts.failed(error);
+      else reject(error);
+    };
+    thread.on("error", fail);
+    thread.on("message", (news: ClusterEvent) => {
+      if (news.kind === "failed") return fail(errorFromPortable(news.error));
+      if (news.kind === "members") return parts.membersChanged?.(news.view);
+      if (news.kind === "metrics") return parts.metrics.relay(news.text);
+      if (news.kind === "peers") return suggest(news.discovered);
+      if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
+      if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
+      const unfollow = parts.chain?.open(call);
+      thread.once("exit", () => unfollow?.());
+      isOpen = true;
+      resolve({ stop });
+    });
+  });
+}
+
+function orderOf(parts: Parts): ClusterOrder {
   const { config, genesis, nodeKey, etcd } = parts.setup;
-  const order: ClusterOrder = {
+  return {
     config: config.cluster,
     etcd,
     federation: parts.federation,
@@ -50,35 +90,4 @@ export function startCluster(parts: {
     log: parts.log,
     links: parts.links.conditions,
   };
-  const entry =
-    etcd === undefined
-      ? (parts.entry ?? new URL("./thread.ts", import.meta.url))
-      : new URL("./external-etcd-thread.ts", import.meta.url);
-  const thread = new Worker(entry, { workerData: order });
-  const call = (what: ClusterCall): void => thread.postMessage(what);
-  parts.links.changed((conditions) => call({ kind: "links", conditions }));
-  const ended = new Promise<void>((resolve) => thread.once("exit", () => resolve()));
-  const stop = async (): Promise<void> => {
-    call({ kind: "stop" });
-    await ended;
-  };
-  return new Promise((resolve, reject) => {
-    let isOpen = false;
-    const fail = (error: unknown): void => {
-      if (isOpen) parts.failed(error);
-      else reject(error);
-    };
-    thread.on("error", fail);
-    thread.on("message", (news: ClusterEvent) => {
-      if (news.kind === "failed") return fail(errorFromPortable(news.error));
-      if (news.kind === "members") return parts.membersChanged?.(news.view);
-      if (news.kind === "peers") return parts.wire?.suggest?.(news.discovered);
-      if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
-      if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
-      const unfollow = parts.chain?.open(call);
-      thread.once("exit", () => unfollow?.());
-      isOpen = true;
-      resolve({ stop });
-    });
-  });
 }

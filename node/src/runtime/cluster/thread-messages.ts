@@ -38,6 +38,7 @@ export type ClusterCall =
 
 export type ClusterEvent =
   | { readonly kind: "open" }
+  | { readonly kind: "metrics"; readonly text: string }
   | { readonly kind: "peers"; readonly discovered: Discovered }
   | { readonly kind: "members"; readonly view: ClusterView }
   | { readonly kind: "failed"; readonly error: PortableError }

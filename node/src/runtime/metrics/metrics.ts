@@ -10,6 +10,8 @@ import type { CounterName, GaugeName, HistogramName, Metrics } from "#ports";
 export interface MetricsRegistry extends Metrics {
   /** Everything, as Prometheus scrapes it. */
   text(): Promise<string>;
+  /** Replaces the metrics of the cluster's thread, which follow the others as they are. */
+  relay(text: string): void;
   /** Ends its own measuring. */
   stop(): void;
 }
@@ -160,11 +162,15 @@ export function createMetrics(options: {
   const timing = mapped(histograms, (name, one) => {
     return new Histogram({ ...named(name, one), buckets: [...one.buckets] });
   });
+  let relayed = "";
   return {
     count: (name, sample) => counting.get(name)?.inc(sample?.labels ?? {}, sample?.value ?? 1),
     set: (name, { labels = {}, value }) => showing.get(name)?.set(labels, value),
     observe: (name, { labels = {}, value }) => timing.get(name)?.observe(labels, value),
-    text: () => registry.metrics(),
+    text: async () => (await registry.metrics()) + relayed,
+    relay: (text) => {
+      relayed = text;
+    },
     stop: () => {
       lag.disable();
       registry.clear();

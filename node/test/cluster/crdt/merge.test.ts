@@ -117,14 +117,13 @@ for (const [name, type] of Object.entries(etcd.replicaType)) {
 const by = (actor: number, time: number): Stamp => ({ actor, counter: time, time });
 
 const put = (type: number, [stamp, value]: readonly [Stamp, string?]): KeyState =>
-    afterWrite(absent, {
-      type,
-      stamp,
-      value: value === undefined ? undefined : bytesFromText(value),
-    });
+  afterWrite(absent, {
+    type,
+    stamp,
+    value: value === undefined ? undefined : bytesFromText(value),
+  });
 
 describe("concurrent writes", () => {
-
   it("leave the later one under last-writer-wins, a deletion too", () => {
     const early = put(lww, [by(2, 1), "early"]);
     assert.equal(shown(lww, joined(early, put(lww, [by(1, 2), "late"]))), "late");

@@ -17,7 +17,7 @@ export const prefix: Uint8Array = bytesFromText("/p/");
 const everything = { key: prefix, rangeEnd: bytesFromText("/p0") };
 
 const isSettled = ({ state, backlog }: etcd.ReplicaPeer): boolean =>
-      backlog === 0 && (state === "streaming" || state === "connected");
+  backlog === 0 && (state === "streaming" || state === "connected");
 
 /** Runs a test with three clusters, c0 to c2. */
 export function federated(test: (federation: Federation) => Promise<void>): () => Promise<void> {

@@ -202,28 +202,38 @@ describe("an active-active prefix", () => {
     }),
   );
 
-  it("takes writes to keys that were there while they still wait for their states", federated(async ({ c0, c1, share }) => {
-    for (let at = 0; at < 25; at++) {
-      await c0.txn({ success: puts(...Array.from({ length: 100 }, (_, key) => `${at}/${key}=["x"]`)) });
-    }
-    await c0.add({ peers: ["c1"], mode: activeActive, type: set });
-    assert.equal(c0.backend.machine.replicas.log.stateOf("/p/9/8"), undefined);
-    await c0.changeSet({ key: keyOf("9/8"), add: ["y"] });
-    await c0.delete("9/9");
-    await share(two, { type: set });
-    assert.equal(recordOf(await c1.get("9/8")), '9/8=["x","y"]');
-    assert.equal(c1.status?.keys, 2_499);
-  }));
+  it(
+    "takes writes to keys that were there while they still wait for their states",
+    federated(async ({ c0, c1, share }) => {
+      for (let at = 0; at < 25; at++) {
+        await c0.txn({
+          success: puts(...Array.from({ length: 100 }, (_, key) => `${at}/${key}=["x"]`)),
+        });
+      }
+      await c0.add({ peers: ["c1"], mode: activeActive, type: set });
+      assert.equal(c0.backend.machine.replicas.log.stateOf("/p/9/8"), undefined);
+      await c0.changeSet({ key: keyOf("9/8"), add: ["y"] });
+      await c0.delete("9/9");
+      await share(two, { type: set });
+      assert.equal(recordOf(await c1.get("9/8")), '9/8=["x","y"]');
+      assert.equal(c1.status?.keys, 2_499);
+    }),
+  );
 
-  it("gives up the log that it keeps for a peer when the cluster runs out of space", federated(async ({ c0, c1, share, isolate, settled, until }) => {
-    await share(two);
-    isolate(c1);
-    await c0.put("k=1");
-    await c0.put("k=2");
-    const { log } = c0.backend.machine.replicas;
-    await c0.backend.propose({ alarm: { action: etcd.alarmAction.activate, memberId: 1n, alarm: 1 } });
-    await until(() => log.trimmed === log.position);
-    await settled();
-    assert.deepEqual(await c1.records(), ["k=2"]);
-  }));
+  it(
+    "gives up the log that it keeps for a peer when the cluster runs out of space",
+    federated(async ({ c0, c1, share, isolate, settled, until }) => {
+      await share(two);
+      isolate(c1);
+      await c0.put("k=1");
+      await c0.put("k=2");
+      const { log } = c0.backend.machine.replicas;
+      await c0.backend.propose({
+        alarm: { action: etcd.alarmAction.activate, memberId: 1n, alarm: 1 },
+      });
+      await until(() => log.trimmed === log.position);
+      await settled();
+      assert.deepEqual(await c1.records(), ["k=2"]);
+    }),
+  );
 });

@@ -118,7 +118,8 @@ describe("a planned promotion", () => {
       const old = (await c0.put("k=1")).header?.revision ?? 0n;
       let count = 0;
       const writer = async (): Promise<void> => {
-        for (; c1.status?.role !== "home" || count < 20; count++) await (count % 2 === 1 ? c0 : c2).put(`w${count}=1`);
+        for (; c1.status?.role !== "home" || count < 20; count++)
+          await (count % 2 === 1 ? c0 : c2).put(`w${count}=1`);
       };
       const writing = writer();
       const { replica, oldHomeName } = await c1.promote();

@@ -160,8 +160,8 @@ describe("an active-passive prefix", () => {
 });
 
 const user = (name: string) => ({
-        authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name },
-      });
+  authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name },
+});
 
 describe("a remote prefix", () => {
   it(
