@@ -39,6 +39,8 @@ export interface Boot {
   /** The node that serves the light client; without one, state sync is off. */
   readonly syncsFrom?: number;
   readonly interval?: number;
+  /** The validator whose key it has; its own by default. */
+  readonly key?: number;
   /** Replaces what the node sends. */
   readonly alter?: (bytes: Uint8Array) => Uint8Array;
 }
@@ -115,7 +117,7 @@ export class Network {
       genesis: this.genesis,
       application: createApplication({ state, time, crypto }),
       crypto,
-      secretKey: validatorSecret(index),
+      secretKey: validatorSecret(boot.key ?? index),
       timeouts: fastTimeouts,
       mempool: {},
       blocksKept: 0,
