@@ -1,5 +1,6 @@
 /** The four steps of a ceremony. Each leaves the folder as it was if it fails. */
 import { randomBytes } from "node:crypto";
+import { existsSync } from "node:fs";
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import { buildBn128 } from "ffjavascript";
@@ -74,6 +75,7 @@ export class Ceremony {
     const { folder } = this;
     const label = labelOf(circuit);
     const given = phase1 === undefined ? undefined : resolve(phase1);
+    if (given !== undefined && !existsSync(given)) throw argumentError(`There is no file ${given}`);
     const power = given === undefined ? Infinity : await powerOf(given);
     await mkdir(folder.path, { recursive: true }).catch((error: unknown) => this.#blame(error));
     return this.#change(async () => {

@@ -47,7 +47,7 @@ describe("a ceremony", function () {
   this.timeout(600_000);
   const root = mkdtempSync(join(tmpdir(), "pyralog-ceremony-"));
   const constraints = { path: join(root, "tiny.r1cs"), hash: "11".repeat(32) };
-  const stages = new Set<string>();
+  const stages = new Map<string, number>();
   const published: { readonly phase: number; readonly hash: string }[] = [];
   let [folders, endCurve] = [0, (): void => {}];
   let curveEnded: Promise<void>;
@@ -55,7 +55,10 @@ describe("a ceremony", function () {
 
   function at(name: string, circuit = constraints): Ceremony {
     const compile = (): Promise<typeof circuit> => Promise.resolve(circuit);
-    return new Ceremony(join(root, name), { see: ({ stage }) => stages.add(stage), compile });
+    return new Ceremony(join(root, name), {
+      see: ({ stage, done }) => stages.set(stage, done),
+      compile,
+    });
   }
 
   /** A copy of the folder as it was at one step. */
@@ -109,7 +112,12 @@ describe("a ceremony", function () {
       phase.slice(0, 2).map(({ hash }) => ({ phase: index + 1, hash })),
     );
     assert.deepEqual(listed, published);
-    assert.ok(stages.has("Contributing to phase 1") && stages.has("Verifying phase 2"));
+  });
+
+  it("tells how far its long steps are", () => {
+    const long = [...stages].filter(([stage]) => /^(?:Contributing|Preparing)/.test(stage));
+    assert.equal(long.length, 3);
+    for (const [stage, done] of long) assert.ok(done > 0 && done <= 1, stage);
   });
 
   it("proposes a key under which our prover's proofs hold", async () => {
@@ -197,6 +205,7 @@ describe("a ceremony", function () {
     await assert.rejects(at("nowhere").contribute("eve"), { code: "CEREMONY_MISSING" });
     await assert.rejects(at("tiny.r1cs/under").init(pool), { code: "CEREMONY_FOLDER_UNUSABLE" });
     for (const act of [
+      () => at("no-file").init(pool, join(root, "no.ptau")),
       () => open.contribute("two\nlines"),
       () => open.finalize({ beacon: "xyz" }),
       () => open.finalize({ url }),

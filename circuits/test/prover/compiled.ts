@@ -15,7 +15,7 @@ import { hashOfSources, mainOf, type CircuitSources } from "../../src/prover/cir
 import { compileCircuit, type CompiledCircuit } from "../../src/prover/compile.ts";
 
 /** What tests of the prover keep between runs; git ignores it. */
-export const cacheFolder = fileURLToPath(
+const cacheFolder = fileURLToPath(
   new URL("../../../node_modules/.cache/pyralog/circuits/", import.meta.url),
 );
 
