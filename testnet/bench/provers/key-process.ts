@@ -21,5 +21,5 @@ await openProvingFiles({
   see() {},
 });
 process.stdout.write(
-  `${JSON.stringify({ before: 0, memoryKib: process.resourceUsage().maxRSS })}\n`,
+  `${JSON.stringify({ besides: 0, memoryKib: process.resourceUsage().maxRSS })}\n`,
 );

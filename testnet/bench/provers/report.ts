@@ -22,7 +22,7 @@ import type { Order } from "./proving-process.ts";
 
 type Report = (figure: Figure) => void;
 
-/** In CPU-seconds, with child processes; `prover` leaves out the start and the witness. */
+/** In CPU-seconds, with child processes; `prover` leaves out start, witness and check. */
 type Cost = Readonly<Record<"whole" | "prover" | "megabytes", number>>;
 
 export async function reportProvers(
@@ -60,9 +60,9 @@ export async function reportProvers(
   const reportOurs = (name: string, { goal, ...cost }: Cost & { readonly goal: number }): void => {
     const times = (part: keyof Cost): string => `${(theirs[part] / cost[part]).toFixed(1)}× faster`;
     const compared = `${times("prover")}; goal ≥ ${goal}×`;
-    report({ figure: `proof by the ${name} prover, verified`, value: cost.prover, unit, compared });
+    report({ figure: `proof by the ${name} prover`, value: cost.prover, unit, compared });
     report({
-      figure: "  with process start and witness",
+      figure: "  with process start, witness and verification",
       value: cost.whole,
       unit,
       compared: times("whole"),
@@ -99,12 +99,12 @@ async function measure(
     const args = ["-c", '"$@" && times', "sh", ...command];
     const { stdout } = await promisify(execFile)("sh", args, { env: nodeEnvironment() });
     const [own = "", , children = ""] = stdout.split("\n");
-    const { before, memoryKib }: Record<"before" | "memoryKib", number> = JSON.parse(own);
+    const { besides, memoryKib }: Record<"besides" | "memoryKib", number> = JSON.parse(own);
     const whole = [...children.matchAll(/(\d+)m([\d.]+)s/g)].reduce(
       (sum, [, minutes, seconds]) => sum + 60 * Number(minutes) + Number(seconds),
       0,
     );
-    return { whole, prover: whole - before, megabytes: (memoryKib * 1024) / 1e6 };
+    return { whole, prover: whole - besides, megabytes: (memoryKib * 1024) / 1e6 };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
