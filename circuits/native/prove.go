@@ -20,29 +20,45 @@ func prove(key *provingKey, witness []fr.Element) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	var r, s, rs fr.Element
+	var r, s fr.Element
 	r.MustSetRandom()
 	s.MustSetRandom()
-	rs.Mul(&r, &s).Neg(&rs)
 
-	var a, b1, c bn254.G1Affine
+	// C includes r·B in G1. One long sum costs less than three, so r is applied to its scalars.
+	b1, scaled := finite(key.b1, witness)
+	scaled.ScalarMul(scaled, &r)
+	hidden := witness[key.PublicSignals+1:]
+
+	var a, c bn254.G1Affine
 	var b2, blinding bn254.G2Affine
 	var all ecc.MultiExpConfig
 	_, errA := a.MultiExp(key.a, witness, all)
-	_, errB1 := b1.MultiExp(key.b1, witness, all)
-	_, errB2 := b2.MultiExp(key.b2, witness, all)
-	_, errC := c.MultiExp(slices.Concat(key.c, key.h), slices.Concat(witness[key.PublicSignals+1:], h), all)
-	if err := errors.Join(errA, errB1, errB2, errC); err != nil {
+	points, scalars := finite(key.b2, witness)
+	_, errB := b2.MultiExp(points, scalars, all)
+	_, errC := c.MultiExp(slices.Concat(key.c, key.h, b1), slices.Concat(hidden, h, scaled), all)
+	if err := errors.Join(errA, errB, errC); err != nil {
 		return nil, err
 	}
 	a.Add(&a, &key.Alpha1).Add(&a, times(&key.Delta1, &r))
-	b1.Add(&b1, &key.Beta1).Add(&b1, times(&key.Delta1, &s))
 	blinding.ScalarMultiplication(&key.Delta2, s.BigInt(new(big.Int)))
 	b2.Add(&b2, &key.Beta2).Add(&b2, &blinding)
-	c.Add(&c, times(&a, &s)).Add(&c, times(&b1, &r)).Add(&c, times(&key.Delta1, &rs))
+	// The term rs·δ of r·B cancels the paper's −rs·δ.
+	c.Add(&c, times(&a, &s)).Add(&c, times(&key.Beta1, &r))
 
 	rawA, rawB, rawC := a.RawBytes(), b2.RawBytes(), c.RawBytes()
 	return slices.Concat(rawA[:], rawB[:], rawC[:]), nil
+}
+
+// finite drops the points at infinity, a third of those for B, with their scalars.
+func finite[P bn254.G1Affine | bn254.G2Affine](points []P, scalars []fr.Element) ([]P, fr.Vector) {
+	var infinity P
+	keptPoints, keptScalars := make([]P, 0, len(points)), make(fr.Vector, 0, len(points))
+	for i := range points {
+		if points[i] != infinity {
+			keptPoints, keptScalars = append(keptPoints, points[i]), append(keptScalars, scalars[i])
+		}
+	}
+	return keptPoints, keptScalars
 }
 
 func times(point *bn254.G1Affine, scalar *fr.Element) *bn254.G1Affine {

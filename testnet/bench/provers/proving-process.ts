@@ -65,4 +65,4 @@ if (!holds(proof)) throw new Error("the proof is invalid");
 const after = process.cpuUsage(proved);
 const besides = (before.user + before.system + after.user + after.system) / 1e6;
 const used = { besides, memoryKib: process.resourceUsage().maxRSS };
-process.stdout.write(`${JSON.stringify(used)}\n`, () => process.exit(0));
+process.stdout.write(`${JSON.stringify(used)}\n`);
