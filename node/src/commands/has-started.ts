@@ -4,6 +4,11 @@ import { heightSigned, homePaths } from "#config";
 
 /** Whether the home is bound to its genesis: it has chain data, or its key has signed. */
 export function hasStarted(home: string): boolean {
-  const { data, signRecord } = homePaths(home);
-  return existsSync(join(data, "chain.db")) || heightSigned(signRecord) > 0n;
+  return hasChainData(home) || heightSigned(homePaths(home).signRecord) > 0n;
+}
+
+/** chain.db alone does not tell: commands open it to lock the home. */
+export function hasChainData(home: string): boolean {
+  const { data } = homePaths(home);
+  return ["application.db", "chain.db"].every((name) => existsSync(join(data, name)));
 }

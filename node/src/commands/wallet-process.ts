@@ -8,6 +8,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { CommandError, resolveHome } from "#config";
 
+const wallet = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));
+
 export interface KeyringOptions {
   /** The node's home. */
   readonly home: string;
@@ -21,7 +23,7 @@ export function askWallet(
   args: readonly string[],
 ): string {
   const home = walletHome(options);
-  const child = spawnSync(process.execPath, [walletProgram(), "--home", home, "--json", ...args], {
+  const child = spawnSync(process.execPath, [wallet, "--home", home, "--json", ...args], {
     stdio: ["inherit", "pipe", "inherit"],
     encoding: "utf8",
   });
@@ -37,12 +39,4 @@ export function askWallet(
 function walletHome({ home, keyringDir, key }: KeyringOptions & { readonly key: string }): string {
   if (keyringDir !== undefined) return keyringDir;
   return existsSync(join(home, "keystore", `${key}.json`)) ? home : resolveHome(undefined);
-}
-
-/** The installed package has its compiled sources one directory deeper than a clone. */
-function walletProgram(): string {
-  const [inClone, installed] = ["../../../", "../../../../"].map((root) =>
-    fileURLToPath(new URL(`${root}wallet-cli/bin/pyralog.js`, import.meta.url)),
-  );
-  return (inClone !== undefined && existsSync(inClone) ? inClone : installed) ?? "";
 }

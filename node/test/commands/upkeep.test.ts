@@ -71,7 +71,7 @@ describe("backup, restore, doctor and join without a running node", () => {
     await assert.rejects(restore({ home, file }), { code: "DATA_PRESENT" });
     const other = join(root, "other");
     await init({ home: other, moniker: "other" });
-    fs.mkdirSync(join(homePaths(other).data, "chain.db"));
+    for (const name of ["chain.db", "application.db"]) fs.mkdirSync(join(other, "data", name));
     await assert.rejects(restore({ home: other, file, replace: true }), { code: "CHAIN_DIFFERS" });
   });
 

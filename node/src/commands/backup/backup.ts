@@ -13,6 +13,7 @@ import {
   type Config,
 } from "#config";
 import type { ClusterAccess } from "../cluster/ask-cluster.ts";
+import { hasChainData } from "../has-started.ts";
 import { closing, isArchivable, writeArchive } from "./archive.ts";
 import * as layout from "./layout.ts";
 import { PinnedFiles } from "./pin-files.ts";
@@ -88,7 +89,7 @@ async function gather(run: Run): Promise<readonly string[]> {
     await pinned.add("data/sign-record", signRecord);
   }
   const hasRecords = await addRecords(run);
-  const hasChain = chain && fs.existsSync(join(config.paths.data, "chain.db"));
+  const hasChain = chain && hasChainData(run.home);
   if (hasChain) await addChain(run, heightSigned(signRecord));
   return [
     "keys",

@@ -16,8 +16,10 @@ import {
   syncDirectory,
   type HomePaths,
 } from "#config";
+import { openTable } from "#io";
+import { openHistory } from "#validator/drivers";
 import { epochFromText, restoreCluster } from "../cluster/restore.ts";
-import { hasStarted } from "../has-started.ts";
+import { hasChainData, hasStarted } from "../has-started.ts";
 import { shellLine } from "../shell-line.ts";
 import { restoreSigning } from "../validator/restore-signing.ts";
 import { unpackArchive, unusable, verifyArchive } from "./archive.ts";
@@ -129,7 +131,7 @@ async function install(homes: Homes, options: RestoreHomeOptions): Promise<strin
     const facts = { records: hasRecords, idEpoch, chain, signedHeight, signing: "off", previous };
     return JSON.stringify({ home, ...facts });
   }
-  const height = signedHeight === "0" ? "1" : signedHeight;
+  const height = String(await nextHeight(own));
   const resume = ["pyralogd", "validator", "resume", "--home", home, "--height", height];
   const lines = cluster.replace(file, options.file).split("\n");
   return [
@@ -184,8 +186,9 @@ function isSameValidator({ own, saved }: Homes): boolean {
 
 /** chain.db moves last: until it is there, a repeated restore installs all of them again. */
 function installChain({ own, saved }: Homes): keyof typeof chainSources {
-  if (fs.existsSync(join(own.data, "chain.db"))) return "kept";
-  if (!fs.existsSync(join(saved.data, "chain.db"))) return "absent";
+  if (hasChainData(own.home)) return "kept";
+  if (!hasChainData(saved.home)) return "absent";
+  fs.rmSync(join(own.data, "chain.db"), { recursive: true, force: true });
   for (const name of [layout.walName, ...layout.chainTables]) {
     const [from, to] = [join(saved.data, name), join(own.data, name)];
     fs.rmSync(to, { recursive: true, force: true });
@@ -195,6 +198,19 @@ function installChain({ own, saved }: Homes): keyof typeof chainSources {
     syncDirectory(own.data);
   }
   return "restored";
+}
+
+/** Where a sole validator goes on. A running node's backup may have blocks above its record. */
+async function nextHeight({ data, signRecord }: HomePaths): Promise<bigint> {
+  const [path, signed] = [join(data, "chain.db"), heightSigned(signRecord)];
+  if (!fs.existsSync(path)) return signed + 1n;
+  const table = await openTable(path);
+  try {
+    const { height } = await openHistory(table);
+    return signed > height ? signed : height + 1n;
+  } finally {
+    await table.close();
+  }
 }
 
 function copyPrivate(from: string, to: string): void {

@@ -8,6 +8,8 @@ import { openStateStore } from "./load-state.ts";
 export interface History {
   /** The first height whose block is there; zero where there is none. */
   readonly base: Height;
+  /** The newest block that is stored; zero without one. */
+  readonly height: Height;
   /** The block's time, and who votes once all that it changed has taken effect. */
   after(
     height: Height,
@@ -19,6 +21,7 @@ export async function openHistory(chainTable: Table): Promise<History> {
   const states = await openStateStore(chainTable);
   return {
     base: blocks.base,
+    height: blocks.height,
     async after(height) {
       const meta = defined(await blocks.loadMeta(height), "a height from the base on has a block");
       const set = await states.loadValidators(createHeight(height + 2n));

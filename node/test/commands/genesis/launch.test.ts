@@ -176,7 +176,7 @@ describe("building a genesis", () => {
     for (const word of ["gov.voting=1s", "nothing.at_all=1", "consensus_params.block.x=1", "x"]) {
       assert.throws(() => setParameters({ home, words: [word] }), /unchanged|not a gen|no value/);
     }
-    fs.mkdirSync(join(homePaths(home).data, "chain.db"));
+    for (const name of ["chain.db", "application.db"]) fs.mkdirSync(join(home, "data", name));
     assert.throws(() => setParameters({ home, words: ["chain_id=b"] }), { code: "CHAIN_STARTED" });
   });
 });
