@@ -1,9 +1,13 @@
 /** The arguments of `pyralogd validator`. Each subcommand is loaded when it is called. */
 import type { Command } from "commander";
-import type { Shell } from "../define-operations.ts";
 import type { ResumeOptions } from "./resume.ts";
 import type { EnableOptions } from "./switch-failover.ts";
 import { textFromStatus } from "./text-from-status.ts";
+
+interface Shell {
+  readonly home: () => string;
+  readonly print: (text: string) => void;
+}
 
 export function defineValidator(validator: Command, { home, print }: Shell): void {
   validator
