@@ -9,7 +9,7 @@ import type { CollectOptions } from "./genesis/collect.ts";
 import type { GenTxOptions } from "./genesis/gentx.ts";
 import type { JoinOptions } from "./join/join.ts";
 
-interface Shell {
+export interface Shell {
   readonly home: () => string;
   readonly print: (text: string) => void;
   /** Adds the flags of a command that talks to a data port. */

@@ -197,7 +197,7 @@ export class Context {
   }
 
   /** @throws KeystoreError `DEV_KEY_REFUSED` */
-  assertUsable(name: string, chain: Chain): void {
+  assertUsable(name: string, chain: Pick<Chain, "chainId" | "dev">): void {
     if (!this.keystore.show(name).dev || chain.dev) return;
     throw new KeystoreError({
       code: "DEV_KEY_REFUSED",

@@ -26,6 +26,10 @@ function addressOf(secretKey: Uint8Array): string {
   return addresses.text(createAddress(ethAddress(publicKey)));
 }
 
+const textOf = (home: string): string => fs.readFileSync(homePaths(home).genesis, "utf8");
+const powersOf = (home: string): bigint[] =>
+  startGenesis(loadNode({ home, checkGenesis }).genesis).validators.map(({ power }) => power);
+
 describe("building a genesis", () => {
   let [root, base, peer, made] = ["", "", "", 0];
 
@@ -38,7 +42,10 @@ describe("building a genesis", () => {
   });
   after(() => fs.rmSync(root, { recursive: true, force: true }));
 
-  function aGenTx(seed: number, changes: Partial<GenTx> = {}, secretKey = bytesOf(seed)): string {
+  function aGenTx(
+    seed: number,
+    { secretKey = bytesOf(seed), ...changes }: Partial<GenTx & { secretKey: Uint8Array }> = {},
+  ): string {
     const unsigned = {
       operator: addresses.require(addressOf(secretKey), "operator"),
       operatorKey: crypto.secp256k1PublicKey(secretKey),
@@ -73,11 +80,17 @@ describe("building a genesis", () => {
     }
     return home;
   }
-  const textOf = (home: string): string => fs.readFileSync(homePaths(home).genesis, "utf8");
   const founderKey = (): Uint8Array =>
     Uint8Array.from(Buffer.from(fs.readFileSync(homePaths(base).founderKey, "utf8"), "hex"));
-  const powersOf = (home: string): bigint[] =>
-    startGenesis(loadNode({ home, checkGenesis }).genesis).validators.map(({ power }) => power);
+
+  const collected = (funded: number[], signed: number[]): string => {
+    const home = aHome(
+      funded,
+      signed.map((seed) => aGenTx(seed)),
+    );
+    collect({ home });
+    return textOf(home);
+  };
 
   it("init puts stake behind its validator, and saves the key that owns it", () => {
     assert.deepEqual(powersOf(base), [100n]);
@@ -98,7 +111,7 @@ describe("building a genesis", () => {
   });
 
   it("a founder that signs a gentx keeps its coins", () => {
-    const home = aHome([], [aGenTx(2, {}, founderKey())]);
+    const home = aHome([], [aGenTx(2, { secretKey: founderKey() })]);
     collect({ home });
     assert.deepEqual(powersOf(home), [2n]);
     assert.ok(textOf(home).includes(`"${1_000_000n * token}"`));
@@ -106,14 +119,6 @@ describe("building a genesis", () => {
 
   it("the order of accounts and of files does not change the result", () => {
     const order = fc.shuffledSubarray([2, 3, 4], { minLength: 3 });
-    const collected = (funded: number[], signed: number[]): string => {
-      const home = aHome(
-        funded,
-        signed.map((seed) => aGenTx(seed)),
-      );
-      collect({ home });
-      return textOf(home);
-    };
     const expected = collected([2, 3, 4], [2, 3, 4]);
     const isSame = (funded: number[], signed: number[]): boolean =>
       collected(funded, signed) === expected;
