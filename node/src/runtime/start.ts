@@ -192,7 +192,7 @@ async function run(parts: Run): Promise<void> {
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  await openCluster(parts, { failover, inDoubt, node, application, crypto, wire });
+  await openCluster({ ...parts, metrics }, { failover, inDoubt, node, application, crypto, wire });
 }
 
 async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {

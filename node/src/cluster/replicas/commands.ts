@@ -90,7 +90,7 @@ const acknowledgeWire = message("pyralog.cluster.Acknowledge", {
   seen: repeated(4, dotWire),
   hasCopy: bool(5),
 });
-export type Acknowledge = MessageValue<typeof acknowledgeWire>;
+type Acknowledge = MessageValue<typeof acknowledgeWire>;
 
 const tidyWire = message("pyralog.cluster.Tidy", {
   /** The change log is cut up to this position. */

@@ -180,7 +180,7 @@ export class Administration {
     }
     const isHomeOpen = !isActiveActive({ mode }) && asked.home === undefined && heard.length === 0;
     if (!isHomeOpen || silent.length === 0) return heard;
-    const detail = `${silent.join(", ")}, which may be the home already; name the home with --home`;
+    const detail = `${silent.join(", ")}, which may be the home already; use --home-cluster`;
     throw new ClusterError("REPLICA_UNREACHABLE", detail);
   }
 
