@@ -18,6 +18,11 @@ const gibibyte = 1024 ** 3;
 /** It lets a cluster join a chain one member at a time. */
 export const tokenWithoutChain = "standalone";
 
+const joinSetting = flag("join", {
+  initial: false,
+  about: "Whether this node joins an existing cluster.",
+});
+
 const tokenSetting = text("token", {
   initial: "",
   about: "A name that all members of the cluster share; empty is the chain id.",
@@ -64,13 +69,7 @@ export function cluster(read: ReadSetting): ClusterConfig {
         parse: peersFromText,
       }),
     ),
-    joins: read(
-      place,
-      flag("join", {
-        initial: false,
-        about: "Whether this node joins an existing cluster.",
-      }),
-    ),
+    joins: read(place, joinSetting),
     token: read(place, tokenSetting),
     quotaBytes: read(
       place,

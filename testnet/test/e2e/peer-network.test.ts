@@ -17,7 +17,10 @@ describe("the network between clusters", () => {
   afterEach(() => Promise.all(running.splice(0).map((network) => network.stop())));
 
   /** A record is genuine here if it starts with its cluster's name. */
-  async function aNode({ scope = "loopback" as DialScope, isStrict = true } = {}) {
+  async function aNode({
+    scope = "loopback",
+    isStrict = true,
+  }: { scope?: DialScope; isStrict?: boolean } = {}) {
     const secretKey = new Uint8Array(randomBytes(32));
     const control = new LinkControl();
     const network = await openPeerNetwork({
@@ -73,7 +76,9 @@ describe("the network between clusters", () => {
     })();
     for (let received = 0; received < count; received++) {
       // A slow reader, whatever the machine: it lets the sender go as far as it can.
-      for (let before = -1; received % 40 === 0 && before !== sent; await sleep(50)) before = sent;
+      if (received % 40 === 0) {
+        for (let before = -1; before !== sent; await sleep(50)) before = sent;
+      }
       aheadMax = Math.max(aheadMax, sent - received);
       assert.equal((await far.receive())?.at(-1), received);
     }

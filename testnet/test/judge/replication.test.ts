@@ -19,6 +19,11 @@ const replicas = [
   { prefix: "/tags/", mode: "active-active", type: "set", clusters },
 ];
 
+function succeeds(done: ReturnType<LocalNetwork["pyralog"]>): string {
+  assert.equal(done.status, 0, done.stderr);
+  return done.stdout;
+}
+
 describe(`replication between three clusters${missing}`, function () {
   this.timeout(180_000);
   const home = aHome();
@@ -29,10 +34,6 @@ describe(`replication between three clusters${missing}`, function () {
     const run = promisify(execFile);
     return (await run(programs?.etcdctl ?? "", [`--endpoints=${endpoints[cluster]}`, ...args]))
       .stdout;
-  };
-  const succeeds = (done: ReturnType<LocalNetwork["pyralog"]>): string => {
-    assert.equal(done.status, 0, done.stderr);
-    return done.stdout;
   };
 
   async function converged(prefix: string, lines: readonly string[]): Promise<void> {

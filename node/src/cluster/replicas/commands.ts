@@ -90,7 +90,6 @@ const acknowledgeWire = message("pyralog.cluster.Acknowledge", {
   seen: repeated(4, dotWire),
   hasCopy: bool(5),
 });
-type Acknowledge = MessageValue<typeof acknowledgeWire>;
 
 const tidyWire = message("pyralog.cluster.Tidy", {
   /** The change log is cut up to this position. */

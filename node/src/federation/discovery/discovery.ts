@@ -107,7 +107,7 @@ export class Discovery {
   async #call(peer: NodeAddress): Promise<string | undefined> {
     const reason = await this.#gossip.call(peer);
     if (this.#parts.seeds().some(({ node }) => node === peer.node)) this.#noteSeed(peer, reason);
-    if (reason === undefined) this.#publish();
+    if (reason === undefined) void this.#publish();
     this.#hurry();
     return reason;
   }
@@ -152,13 +152,12 @@ export class Discovery {
     return record.value;
   }
 
-  #publish(): void {
+  async #publish(): Promise<void> {
     const record = this.#own;
     if (record.cluster === "" || this.#published === record) return;
     this.#published = record;
-    void this.#parts.network.publish(record.cluster, record.encoded).then((isStored) => {
-      if (!isStored && this.#published === record) this.#published = undefined;
-    });
+    const isStored = await this.#parts.network.publish(record.cluster, record.encoded);
+    if (!isStored && this.#published === record) this.#published = undefined;
   }
 
   /** Passes a change on without waiting for the next idle round. */

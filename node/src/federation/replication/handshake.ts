@@ -109,7 +109,7 @@ export function mismatchOf(
   if (one.epoch === 0 || other.epoch === 0 || one.origin === other.origin) return undefined;
   const detail =
     `${one.home.name} and ${other.home.name} were each made its first home; ` +
-    "remove it at one, and add it again with --home";
+    "remove it at one, and add it again with --home-cluster";
   return new ClusterError("REPLICA_CONFLICT", detail);
 }
 

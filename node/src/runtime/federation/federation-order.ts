@@ -20,23 +20,26 @@ export function federationOrderOf(
 ): FederationOrder {
   const { federation, general, p2p } = config;
   const listen = general.mode === "single" ? undefined : federation.listen;
-  const publicHost = federation.external?.host ?? p2p.external?.host;
-  const reachable = ({ host, port }: TcpAddress): TcpAddress => ({
-    host: wildcards.has(host) ? (publicHost ?? machineAddress()) : host,
-    port,
-  });
   const isShared = chain !== undefined && p2p.pex;
   return {
     listen,
-    advertised: federation.external ?? reachable(listen ?? p2p.listen),
+    advertised: federation.external ?? reachable(listen ?? p2p.listen, config),
     seeds: federation.seeds,
     profile: {
       name: federation.name === "" ? general.moniker : federation.name,
       region: federation.region,
       chainId: chain?.chainId ?? "",
-      chainAddress: isShared ? textFromTcpAddress(p2p.external ?? reachable(p2p.listen)) : "",
+      chainAddress: isShared
+        ? textFromTcpAddress(p2p.external ?? reachable(p2p.listen, config))
+        : "",
       ...chain?.endorsement,
     },
     directory: `${config.paths.data}/federation`,
   };
+}
+
+/** Nobody can dial a wildcard. */
+function reachable({ host, port }: TcpAddress, { federation, p2p }: Config): TcpAddress {
+  if (!wildcards.has(host)) return { host, port };
+  return { host: federation.external?.host ?? p2p.external?.host ?? machineAddress(), port };
 }

@@ -60,10 +60,11 @@ describe("an address book", () => {
   });
 });
 
-describe("a gossip exchange", () => {
-  const sideOf = (book: AddressBook): Exchange =>
-    new Exchange({ book, crypto, nowMs, prng: createPrng(1), self: "", peer: "" });
+function sideOf(book: AddressBook): Exchange {
+  return new Exchange({ book, crypto, nowMs, prng: createPrng(1), self: "", peer: "" });
+}
 
+describe("a gossip exchange", () => {
   it("leaves both books with the newest record of every node", () => {
     const records = ["a", "b", "c"].flatMap((node) =>
       [1, 2].map((sequence) => aRecord({ node, sequence })),

@@ -8,7 +8,7 @@ import { loadSignHold, Signer, SignStore, type SharedRecord } from "#validator/s
 import { createSimCrypto } from "../../../../testnet/src/simulator/sim-crypto.ts";
 
 export const quiet = {
-  log: { write: () => undefined },
+  log: { write: (): void => undefined },
   metrics: noMetrics,
   failed: (error: unknown): never => {
     throw error;

@@ -82,10 +82,7 @@ function loneLock(mishap: Mishap): void {
       });
       queue.after(2 * ms, () => scene.listeners.delete(listener));
     }
-    const isPrecommit = event.kind === "vote" && event.vote.type === "precommit";
-    if (machine === victim && isPrecommit && event.vote.height === height) {
-      if (isBlock(event.vote.blockId)) queue.after(0, () => crash(mishap, "kill"));
-    }
+    if (machine === victim && locksAt(event, height)) queue.after(0, () => crash(mishap, "kill"));
     if (machine !== single || event.kind !== "step") return;
     if (event.state.height !== height || event.state.round === 0) return;
     scene.listeners.delete(listener);
@@ -93,4 +90,9 @@ function loneLock(mishap: Mishap): void {
   };
   scene.listeners.clear();
   scene.listeners.add(listener);
+}
+
+function locksAt(event: NodeEvent, height: bigint | undefined): boolean {
+  if (event.kind !== "vote" || event.vote.type !== "precommit") return false;
+  return event.vote.height === height && isBlock(event.vote.blockId);
 }

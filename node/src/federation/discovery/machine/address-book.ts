@@ -126,7 +126,11 @@ export class AddressBook {
     const delayOf = ({ roundTripMs }: Entry): number => roundTripMs ?? limits.exchangeMs;
     return this.entries
       .filter(({ record }) => record.cluster === cluster)
-      .toSorted((one, other) => one.failures - other.failures || delayOf(one) - delayOf(other));
+      .toSorted((one, other) =>
+        one.failures === other.failures
+          ? delayOf(one) - delayOf(other)
+          : one.failures - other.failures,
+      );
   }
 
   #update(node: PeerId, change: (entry: Entry) => Entry): void {

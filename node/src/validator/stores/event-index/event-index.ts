@@ -164,11 +164,7 @@ export class EventIndex {
     const failed = await this.#heightRuns.add(height);
     const isFull = runs.isFull(height);
     const batch = [records.put(numberKey("H", height), numberKey("", keys.length))];
-    for (const [index, key] of keys.entries()) {
-      const place = { height: block.height, index };
-      this.#putPlace(batch, { place, key, isOk: !failed.has(index) });
-      if ((index + 1) % storageLimits.writesPerTurn === 0) await timers.pause();
-    }
+    await this.#putPlaces(batch, { height: block.height, keys, failed });
     batch.push(...keyIds.takeWrites());
     for (const write of isFull ? runs.sealWrites(height) : []) {
       batch.push(write);
@@ -180,13 +176,30 @@ export class EventIndex {
     batch.push(records.put(boundsKey, numberKey("", base, height)));
     // Deletions first: a transaction that comes again is written under its expired key.
     await records.write(writes.length === 0 ? batch : [...writes, ...batch]);
-    if (sweptBelow !== undefined) {
-      runs.forgetBelow(sweptBelow);
-      this.#parts.moved.forgetBelow(sweptBelow);
-    }
+    this.#forgetBelow(sweptBelow);
     if (isFull) runs.sealed(height);
     this.#base = base;
     this.#height = height;
+  }
+
+  async #putPlaces(
+    batch: TableWrite[],
+    block: Pick<IndexedBlock, "height"> & {
+      readonly keys: readonly string[];
+      readonly failed: ReadonlySet<number>;
+    },
+  ): Promise<void> {
+    for (const [index, key] of block.keys.entries()) {
+      const place = { height: block.height, index };
+      this.#putPlace(batch, { place, key, isOk: !block.failed.has(index) });
+      if ((index + 1) % storageLimits.writesPerTurn === 0) await this.#parts.timers.pause();
+    }
+  }
+
+  #forgetBelow(height: number | undefined): void {
+    if (height === undefined) return;
+    this.#parts.runs.forgetBelow(height);
+    this.#parts.moved.forgetBelow(height);
   }
 
   /** The index follows the block store: it has nothing to delete until that is pruned. */
