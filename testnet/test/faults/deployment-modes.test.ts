@@ -94,6 +94,10 @@ describe("the guide from one cluster to a network", function () {
     await eu.run("test ! -e node/config/genesis.json; ! curl -s $RPC/status");
     writers.push(new Writer(await connectData({ endpoints: [EU] }), "eu"));
     await moreWrites();
+    assert.match(await eu.run("pyralogd doctor --home node --json"), /"ok":true.*"running":true/);
+    await eu.run("pyralogd backup single.tar --home node");
+    const overRunning = await eu.attempt("pyralogd restore single.tar --replace --home node");
+    assert.match(overRunning.stderr, /runs; stop it first/);
     await follow("Federated", roles);
     writers.push(new Writer(await connectData({ endpoints: [US, EU] }), "any"));
     await moreWrites();

@@ -1,7 +1,7 @@
 /** What `backup` and `restore` agree on. */
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { CommandError, homePaths, type Config } from "#config";
+import { CommandError, hasChain, homePaths, type Config } from "#config";
 import { openTable } from "#io";
 import { PortError } from "#ports";
 
@@ -28,7 +28,8 @@ export function tlsFiles({ cluster }: Config): readonly (readonly [key: string, 
 
 /** A running node holds its tables' locks. @throws CommandError `HOME_IN_USE` for another user */
 export async function isRunning(home: string): Promise<boolean> {
-  const table = join(homePaths(home).data, "chain.db");
+  const name = hasChain({ home, environment: process.env }) ? "chain.db" : "cluster/data.db";
+  const table = join(homePaths(home).data, name);
   if (!existsSync(table)) return false;
   const { uid } = statSync(table);
   if ((process.getuid?.() ?? uid) !== uid) {

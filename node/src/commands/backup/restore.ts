@@ -134,10 +134,14 @@ async function install(homes: Homes, options: RestoreHomeOptions): Promise<strin
   const height = String(await nextHeight(own));
   const resume = ["pyralogd", "validator", "resume", "--home", home, "--height", height];
   const lines = cluster.replace(file, options.file).split("\n");
-  return [
+  const restored = [
     ...lines.filter((line) => !line.startsWith("signing is off")),
-    chainSources[chain],
     ...(previous === undefined ? [] : [`the previous configuration is in ${previous}`]),
+  ];
+  if (loadConfig({ home }).general.mode !== "network") return restored.join("\n");
+  return [
+    ...restored,
+    chainSources[chain],
     lines.find((line) => line.startsWith("signing is off")) ?? signing,
     "Only if the chain has no other validator, and the old machine is gone for good:",
     shellLine([...resume, "--confirm-stopped", "--chain-halted"]),

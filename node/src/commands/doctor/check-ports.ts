@@ -65,22 +65,22 @@ export async function checkPorts(config: Config, isRunning: boolean): Promise<re
 }
 
 function listenersOf(config: Config): readonly (readonly [key: string, address: TcpAddress])[] {
-  const { p2p, rpc, ethereum, instrumentation, cluster, paths } = config;
+  const { general, p2p, rpc, ethereum, instrumentation, cluster, federation, paths } = config;
   const failover = loadFailover(paths.home);
+  const hasChain = general.mode === "network";
   const optional = [
-    ["ethereum.laddr", ethereum.listen],
+    ["p2p.laddr", hasChain && p2p.listen],
+    ["rpc.laddr", hasChain && rpc.listen],
+    ...clusterListeners(cluster),
+    ["federation.laddr", general.mode !== "single" && federation.listen],
+    ["ethereum.laddr", hasChain && ethereum.listen],
     [
       "instrumentation.prometheus_listen_addr",
       instrumentation.prometheus && instrumentation.listen,
     ],
     ["the failover port", failover && failoverAddress(cluster.peerListen, failover)],
   ] as const;
-  return [
-    ["p2p.laddr", p2p.listen],
-    ["rpc.laddr", rpc.listen],
-    ...clusterListeners(cluster),
-    ...optional.flatMap(([key, at]) => (typeof at === "object" ? [[key, at] as const] : [])),
-  ];
+  return optional.flatMap(([key, at]) => (typeof at === "object" ? [[key, at] as const] : []));
 }
 
 /** The code with which listening fails; undefined if the address is free. */

@@ -1,6 +1,7 @@
 /** `pyralogd doctor`: what would stop or expose a node. It changes nothing in the home. */
-import { checkConfig, checkNode, lineFromMistake, requireNodeHome } from "#config";
+import { checkConfig, checkNode, lineFromMistake, requireNodeHome, type Mistake } from "#config";
 import { checkGenesis } from "#validator/app";
+import { isRunning } from "../backup/layout.ts";
 import { checkClock, checkDisk, checkKeys } from "./check-machine.ts";
 import { checkDataPort, checkPorts, findRunning } from "./check-ports.ts";
 import { findingsOf, type Finding } from "./finding.ts";
@@ -18,11 +19,12 @@ export async function doctor(
 ): Promise<{ readonly ok: boolean; readonly text: string }> {
   const { home, compare } = options;
   requireNodeHome(home);
-  const { config } = checkConfig({ home, environment: process.env });
-  const node = await findRunning(config);
-  const running = node !== undefined;
+  const { config, mistakes } = checkConfig({ home, environment: process.env });
+  const hasChain = config.general.mode === "network";
+  const node = hasChain ? await findRunning(config) : undefined;
+  const running = hasChain ? node !== undefined : await isRunning(home);
   const checks = [
-    ...checkHome(home),
+    ...(hasChain ? checkHome(home) : checkSettings(mistakes)),
     ...(await checkClock({ blockTime: node?.blockTime, compare })),
     ...checkDisk(config),
     ...(await checkPorts(config, running)),
@@ -41,4 +43,10 @@ function checkHome(home: string): readonly Finding[] {
   if (mistakes.length === 0) return [ok("settings, keys and genesis are valid")];
   // The service may get a password that this shell does not have.
   return mistakes.map((one) => (one.code === "KEY_LOCKED" ? warn : fail)(lineFromMistake(one)));
+}
+
+function checkSettings(mistakes: readonly Mistake[]): readonly Finding[] {
+  const { ok, fail } = findingsOf("config");
+  if (mistakes.length === 0) return [ok("the settings are valid")];
+  return mistakes.map((mistake) => fail(lineFromMistake(mistake)));
 }
