@@ -105,6 +105,8 @@ export const replicaWire = message("pyralog.cluster.Replica", {
   formerActor: safeUint64(25),
   /** Keys from this one on may have no state yet; empty once all have. */
   trackingFrom: bytes(26),
+  /** Rises while a member works on the promotion that `isPreparing` was set for. */
+  preparations: safeUint64(27),
 });
 
 export interface Replica extends Mutable<MessageValue<typeof replicaWire>> {

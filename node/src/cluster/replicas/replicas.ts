@@ -189,6 +189,7 @@ export class Replicas {
     if (command.trackMore) yield* trackMore(context, replica);
     if (command.prepare !== undefined) {
       replica.isPreparing = command.prepare.isPreparing && !replica.isServing;
+      replica.preparations++;
       if (replica.isPreparing) yield* track(context, replica);
     }
     return undefined;

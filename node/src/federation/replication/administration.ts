@@ -107,11 +107,13 @@ export class Administration {
       const timeoutMs = linkLimits.forwardMsMax;
       return aboutWire.decode(await this.#calls.call({ cluster: home.id, call, timeoutMs }));
     };
+    const attempt = { isOver: false };
     try {
       const { seen } = await ask({ describe: prefix });
       const hasCopied = (replica: Replica): boolean =>
         (linkOf(replica, home.id)?.cursor ?? 0) > 0 && dominates(replica.seen, seen);
       await this.#parts.command({ prefix, prepare: { isPreparing: true } });
+      this.#parts.spawn(this.#keepPreparing(prefix, attempt));
       await this.#until(prefix, (one) => isHome(one) || hasCopied(one));
       const retried = [...locked, "STREAM_CLOSED", "NO_LEADER", "TIMEOUT", "TIMEOUT_LEADER_FAILED"];
       const { placement } = await this.#retried(retried, () =>
@@ -123,6 +125,18 @@ export class Administration {
       if (!(error instanceof LinkError)) throw error;
       const detail = `${home.name}; promote with --force if it is gone, which may lose writes`;
       throw new ClusterError("REPLICA_UNREACHABLE", detail);
+    } finally {
+      attempt.isOver = true;
+    }
+  }
+
+  /** Shows the leader that the member that runs the promotion is alive. */
+  async #keepPreparing(prefix: Uint8Array, attempt: { readonly isOver: boolean }): Promise<void> {
+    const parts = this.#parts;
+    for (;;) {
+      await parts.sleep(linkLimits.prepareRenewMs);
+      if (attempt.isOver || parts.isClosed) return;
+      parts.spawn(parts.command({ prefix, prepare: { isPreparing: true } }));
     }
   }
 

@@ -28,6 +28,9 @@ export const linkLimits = Object.freeze({
   describeMsMax: 3_000,
   /** `replica add` and a planned promotion wait so long for locks, or without progress. */
   adminMsMax: 30_000,
+  /** A planned promotion renews its preparation so often; the leader ends one that is not. */
+  prepareRenewMs: 2_000,
+  prepareSilentMsMax: 10_000,
   /** Of a repair: the parts of a range that differs, and the keys that are sent unasked. */
   rangeParts: 16,
   leafKeysMax: 4,

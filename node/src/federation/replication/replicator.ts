@@ -25,6 +25,8 @@ export class Replicator {
   readonly #calls: Calls;
   readonly #forwarder: Forwarder;
   readonly #subscribed = new Set<Link>();
+  /** When this member first saw each count of `preparations`. */
+  readonly #prepared = new WeakMap<Replica, { readonly count: number; readonly atMs: number }>();
   #isTracking = false;
   #leadingSinceMs: number | undefined;
   #tidiedAtMs = 0;
@@ -164,6 +166,20 @@ export class Replicator {
     }
   }
 
+  /** The member that began a promotion may have died, or failed to record that it gave up. */
+  #endAbandonedPreparations(leadingMs: number): void {
+    const parts = this.#parts;
+    const { replicas, monotonicMs: atMs } = parts;
+    for (const replica of replicas.routes.all.filter(({ isPreparing }) => isPreparing)) {
+      const { prefix, preparations: count } = replica;
+      const last = this.#prepared.get(replica);
+      if (last?.count !== count) this.#prepared.set(replica, { count, atMs });
+      else if (Math.min(leadingMs, atMs - last.atMs) > linkLimits.prepareSilentMsMax) {
+        parts.spawn(parts.command({ prefix, prepare: { isPreparing: false } }));
+      }
+    }
+  }
+
   #lead(): void {
     const parts = this.#parts;
     const { replicas, monotonicMs } = parts;
@@ -180,6 +196,7 @@ export class Replicator {
     this.#tidiedAtMs = monotonicMs;
     const { logRevisionsMax } = parts.given;
     const leadingMs = monotonicMs - this.#leadingSinceMs;
+    this.#endAbandonedPreparations(leadingMs);
     const isOutOfSpace = parts.member.machine.alarms.raised(alarmType.noSpace).length > 0;
     const tidy = planTidy(replicas, {
       nowMs: parts.wallMs,

@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { bytesFromText, defined, textFromBytes } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
+import { commandWire, type Command } from "#cluster/replicas";
 import { Replicator } from "#federation/replication";
 import type { ClusterNetwork, ClusterStream } from "#ports";
 import { LoneCluster } from "../../../../testnet/test/kit/lone-cluster.ts";
@@ -132,6 +133,12 @@ export class Site {
         return undefined;
       },
     };
+  }
+
+  /** Puts a command for the prefix into this cluster's log. */
+  async command(fields: Partial<Command>): Promise<void> {
+    const replicaCommand = commandWire.encode({ ...commandWire.empty(), prefix, ...fields });
+    assert.equal((await this.backend.propose({ replicaCommand })).kind, "ok");
   }
 
   stop(): void {

@@ -186,6 +186,38 @@ describe("a planned promotion", () => {
       assert.deepEqual(await c1.records(), ["k=across"]);
     }),
   );
+
+  it(
+    "is given up, with its copy, once the member that ran it is gone",
+    federated(async ({ c0, c1, share, until }) => {
+      await c0.put("k=1");
+      await share([remote, remote]);
+      // All that such a member leaves behind.
+      await c1.command({ prepare: { isPreparing: true } });
+      await until(() => c1.status?.role === "promoting" && c1.status.keys === 1);
+      await until(() => c1.status?.role === "remote" && c1.status.keys === 0);
+      assert.equal(c0.status?.role, "home");
+      assert.equal((await c1.promote()).replica?.role, "home");
+      assert.deepEqual(await c1.records(), ["k=1"]);
+    }),
+  );
+
+  it(
+    "keeps its copy for as long as it waits",
+    federated(async ({ c0, c1, share, sleep }) => {
+      await c0.put("a=1");
+      await share([remote, remote]);
+      const commit = await lock(c0);
+      const promoted = c1.promote();
+      for (let looks = 0; looks < 15; looks++) {
+        await sleep(1_000);
+        assert.equal(c1.status?.role, "promoting");
+      }
+      await commit();
+      await promoted;
+      assert.deepEqual(await c1.records(), ["a=1", "k=across"]);
+    }),
+  );
 });
 
 describe("a forced promotion", () => {
