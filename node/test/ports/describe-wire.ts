@@ -139,8 +139,13 @@ export function describeWire(name: string, withWires: WithWires): void {
           "they meet again",
           () => mine.peers.size === 2 && listener.peers.size === 2,
         );
-        assert.ok(first.send({ peer: back.self, channel: "sync", bytes: Uint8Array.of(9) }));
-        await world.until("it comes", () => listener.messages.length === 1);
+        // If both dialled at once, the first connection gives way, with what was sent on it.
+        const message = { peer: back.self, channel: "sync", bytes: Uint8Array.of(9) } as const;
+        let sentOn = 0;
+        await world.until("it comes", () => {
+          if (sentOn !== mine.connections && first.send(message)) sentOn = mine.connections;
+          return listener.messages.length > 0;
+        });
         await back.stop();
       }));
   });

@@ -28,6 +28,7 @@ describe("a program in a clone", () => {
     }
     write("package.json", '{"type":"module"}');
     write("package-lock.json", "{}");
+    write("circuits/keys/manifest.json", "{}");
     for (const path of programs) write(path, "");
     for (const name of workspaces) write(`${name}/src/index.ts`, "");
     mkdirSync(join(project, "node_modules"));

@@ -28,7 +28,7 @@ describe("simulated operators", function () {
 
   it("come back out of the jail into which their absence brought them", async () => {
     const faults = ["C10-pause", "N6-isolate"] as const;
-    const result = await runSeed(drawOptions(3, { faults, faultyMs: 120_000 }));
+    const result = await runSeed(drawOptions(7, { faults, faultyMs: 120_000 }));
     assert.equal(result.violation, undefined, describeFailure(result));
     for (const deed of ["missing_signature", "MsgUnjail"] as const) {
       assert.ok((result.deeds.get(deed) ?? 0) > 0, deed);

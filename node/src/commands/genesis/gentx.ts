@@ -55,8 +55,12 @@ export function createGenTx(options: GenTxOptions): string {
     "validator",
     "gentx",
     ...registrationFlags(home, options.moniker ?? config.general.moniker).flat(),
-    `--from=${key}`, `--genesis=${draft.path}`, `--peer=${peer}`, ...passed,
-    "--", options.amount,
+    `--from=${key}`,
+    `--genesis=${draft.path}`,
+    `--peer=${peer}`,
+    ...passed,
+    "--",
+    options.amount,
   ]);
   const text = `${JSON.stringify(JSON.parse(signed), undefined, 2)}\n`;
   includeGenTxs(draft, [{ path: "the gentx", text }]);
