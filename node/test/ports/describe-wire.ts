@@ -135,18 +135,21 @@ export function describeWire(name: string, withWires: WithWires): void {
         const back = await world.restarted(2);
         const listener = new Listener();
         await back.start(listener);
-        await world.until(
-          "they meet again",
-          () => mine.peers.size === 2 && listener.peers.size === 2,
-        );
-        // If both dialled at once, the first connection gives way, with what was sent on it.
-        const message = { peer: back.self, channel: "sync", bytes: Uint8Array.of(9) } as const;
-        let sentOn = 0;
-        await world.until("it comes", () => {
-          if (sentOn !== mine.connections && first.send(message)) sentOn = mine.connections;
-          return listener.messages.length > 0;
-        });
-        await back.stop();
+        try {
+          await world.until(
+            "they meet again",
+            () => mine.peers.size === 2 && listener.peers.size === 2,
+          );
+          // If both dialled at once, the first connection gives way, with what was sent on it.
+          const message = { peer: back.self, channel: "sync", bytes: Uint8Array.of(9) } as const;
+          let sentOn = 0;
+          await world.until("it comes", () => {
+            if (sentOn !== mine.connections && first.send(message)) sentOn = mine.connections;
+            return listener.messages.length > 0;
+          });
+        } finally {
+          await back.stop();
+        }
       }));
   });
 }
