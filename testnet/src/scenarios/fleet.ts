@@ -259,6 +259,9 @@ export class Fleet {
       "cluster.peer_laddr": `tcp://127.0.0.1:${plan.raftPort}`,
       // Its usual port belongs to whoever starts a node without a word about it.
       "ethereum.laddr": "",
+      "federation.laddr": `tcp://127.0.0.1:${plan.federationPort}`,
+      // Who dials whom is the scenario's choice.
+      "federation.seeds": "",
       ...this.#settings,
       "rpc.laddr": `tcp://127.0.0.1:${plan.rpcPort}`,
       "p2p.laddr": `tcp://127.0.0.1:${plan.p2pPort}`,

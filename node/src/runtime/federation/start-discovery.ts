@@ -3,6 +3,7 @@ import { createPrng, fromBigEndian } from "@pyralog/chain/base";
 import type { Crypto } from "@pyralog/chain/crypto";
 import {
   federationPortDefault,
+  isLoopback,
   peersFromText,
   textFromTcpAddress,
   type PeerAddress,
@@ -51,7 +52,7 @@ export interface RunningDiscovery {
   stop(): Promise<void>;
 }
 
-/** Undefined where it is off, or where its default port is taken. @throws PortError */
+/** Undefined where it is off, or where a default or local port is taken. @throws PortError */
 export async function startDiscovery(
   options: DiscoveryOptions,
 ): Promise<RunningDiscovery | undefined> {
@@ -61,9 +62,11 @@ export async function startDiscovery(
     return await start(options, listen);
   } catch (error) {
     const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";
-    const isUntouched = listen.port === federationPortDefault && options.order.seeds.length === 0;
-    if (!isTaken || !isUntouched) throw error;
-    // Homes of earlier versions name no such port, and several may share a machine.
+    const { seeds, profile } = options.order;
+    const isUntouched = listen.port === federationPortDefault && seeds.length === 0;
+    const isLocalChain = profile.chainId !== "" && isLoopback(listen);
+    if (!isTaken || !(isUntouched || isLocalChain)) throw error;
+    // Scripts of earlier versions start several chain nodes on one machine, and move no such port.
     const facts = { ...error.facts, remedy: "write a free address as federation.laddr" };
     options.log.write("warn", "no discovery or replication here", facts);
     return undefined;
