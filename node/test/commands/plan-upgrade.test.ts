@@ -100,6 +100,7 @@ describe("pyralogd upgrade plan", () => {
     await planUpgrade({ home, name: "shielded", height: "53" });
     await planUpgrade({ home, name: "hardening", height: "54" });
     await planUpgrade({ home, name: "rollup", height: "55" });
+    await planUpgrade({ home, name: "proofs", height: "56" });
     assertTold(told(), { code: "STATE_DIFFERS", begin: `${begin}compare this file` });
   });
 });

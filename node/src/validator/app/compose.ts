@@ -133,6 +133,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["rollup", 1],
     ]),
   ],
+  ["proofs", new Map<string, number>()],
 ]);
 
 const first = ["pyralog", "consensus", "auth", "bank", "staking"];

@@ -104,8 +104,12 @@ function assertExports(chain: Chain, time: Time): void {
 }
 
 for (const [commit, heightsMin, lacks] of [
-  ["282f229", 21, ["governance", "across", "contracts", "shielded", "hardening", "rollup"]],
-  ["255dc5f", 230, ["hardening", "rollup"]],
+  [
+    "282f229",
+    21,
+    ["governance", "across", "contracts", "shielded", "hardening", "rollup", "proofs"],
+  ],
+  ["255dc5f", 230, ["hardening", "rollup", "proofs"]],
 ] as const) {
   describe(`the chain that ${commit} recorded`, () => {
     let recording: Recording;
