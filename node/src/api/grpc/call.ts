@@ -57,6 +57,11 @@ export class GrpcCall {
     return this.#transport.header(name);
   }
 
+  /** Adds response metadata, under a lowercase name, until the first message or the status. */
+  setHeader(name: string, value: string): void {
+    this.#transport.setHeader(name, value);
+  }
+
   /** Of the message that was received last. */
   get requestBytes(): number {
     return this.#messageBytes;

@@ -41,6 +41,7 @@ export class GrpcTransport implements Transport {
   readonly #headers: IncomingHttpHeaders;
   /** As etcd does, it answers in the encoding of the request. */
   readonly #isGzip: boolean;
+  readonly #metadata: OutgoingHttpHeaders = {};
   #trailers: OutgoingHttpHeaders = {};
 
   constructor({ stream, headers, messageBytesMax, commonName }: GrpcTransportOptions) {
@@ -80,6 +81,10 @@ export class GrpcTransport implements Transport {
     return Array.isArray(value) ? value[0] : value;
   }
 
+  setHeader(name: string, value: string): void {
+    this.#metadata[name] = value;
+  }
+
   onClose(listener: () => void): void {
     this.sink.once("close", listener);
   }
@@ -101,7 +106,7 @@ export class GrpcTransport implements Transport {
 
   finish(status: Status, last?: Uint8Array): void {
     if (this.#isGone()) return;
-    if (last === undefined && !this.sink.headersSent) return this.#refuse(status, {});
+    if (last === undefined && !this.sink.headersSent) return this.#refuse(status, this.#metadata);
     this.#respond();
     this.#trailers = trailersOf(status);
     if (last === undefined) this.sink.end();
@@ -119,7 +124,8 @@ export class GrpcTransport implements Transport {
 
   #respond(): void {
     if (this.sink.headersSent) return;
-    this.sink.respond(this.#isGzip ? gzipHeaders : plainHeaders, { waitForTrailers: true });
+    const headers = { ...(this.#isGzip ? gzipHeaders : plainHeaders), ...this.#metadata };
+    this.sink.respond(headers, { waitForTrailers: true });
   }
 
   /** A response of trailers only. */

@@ -5,7 +5,10 @@ import { GrpcError } from "@pyralog/grpc";
 import type { GrpcCall } from "./call.ts";
 
 /** What a unary method may know of its call. */
-export type Caller = Pick<GrpcCall, "header" | "commonName" | "requestBytes" | "signal">;
+export type Caller = Pick<
+  GrpcCall,
+  "header" | "setHeader" | "commonName" | "requestBytes" | "signal"
+>;
 
 /** The messages of a method, for transports that do not carry protobuf. */
 interface Wires {
@@ -55,6 +58,7 @@ export function streaming<Request, Response>(
       run({
         commonName: call.commonName,
         header: (name) => call.header(name),
+        setHeader: (name, value) => call.setHeader(name, value),
         get requestBytes() {
           return call.requestBytes;
         },

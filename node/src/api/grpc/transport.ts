@@ -21,6 +21,8 @@ export interface Transport {
   readonly sink: Writable;
   /** The first value of this metadata key. */
   header(name: string): string | undefined;
+  /** Adds response metadata, until the response headers are sent. */
+  setHeader(name: string, value: string): void;
   /** Called once: when the response has been sent whole, or the client is gone. */
   onClose(listener: () => void): void;
   /** Sends the response headers if they are due, and gives what to write to `sink`. */

@@ -12,6 +12,7 @@ import { idMethods } from "../../../src/api/etcd/services/ids.ts";
 import { partitionMethods } from "../../../src/api/etcd/services/partitions.ts";
 
 const aCaller: Caller = {
+  setHeader: () => undefined,
   commonName: undefined,
   requestBytes: 0,
   signal: new AbortController().signal,
@@ -89,6 +90,7 @@ class Client implements StreamCall<etcd.BulkBatch, etcd.BulkReceipt> {
   readonly commonName = undefined;
   requestBytes = 0;
   readonly signal = aCaller.signal;
+  readonly setHeader = aCaller.setHeader;
   readonly heard: (readonly [sequence: bigint, revision: bigint | undefined])[] = [];
   taken = 0;
   readonly #said: etcd.BulkBatch[];

@@ -16,6 +16,7 @@ const invalid = {
 };
 
 const aCaller = (headers: Readonly<Record<string, string>> = {}): Caller => ({
+  setHeader: () => undefined,
   commonName: undefined,
   requestBytes: 0,
   signal: new AbortController().signal,

@@ -18,6 +18,7 @@ function aCall(budget: Budget): { call: GrpcCall; source: PassThrough; sink: Pas
     sink,
     decoder: new MessageReader(large.length),
     header: () => undefined,
+    setHeader: () => undefined,
     onClose: (listener: () => void) => void sink.once("close", listener),
     pieces: async function* (message: Uint8Array) {
       yield await Promise.resolve(message);

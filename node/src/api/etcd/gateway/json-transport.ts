@@ -18,6 +18,7 @@ export class JsonTransport implements Transport {
   readonly onClose: Transport["onClose"];
   readonly #exchange: HttpExchange;
   readonly #method: Method;
+  readonly #metadata: Record<string, string> = {};
 
   constructor(
     exchange: HttpExchange,
@@ -39,9 +40,13 @@ export class JsonTransport implements Transport {
     return Array.isArray(value) ? value[0] : value;
   }
 
+  setHeader(name: string, value: string): void {
+    this.#metadata[`Grpc-Metadata-${name}`] = value;
+  }
+
   async *pieces(message: Uint8Array): AsyncGenerator<Uint8Array, void> {
     const { response } = this.#exchange;
-    if (!response.headersSent) response.writeHead(200, jsonHeaders);
+    if (!response.headersSent) response.writeHead(200, { ...jsonHeaders, ...this.#metadata });
     const isStream = this.#method.kind === "stream";
     const line: Uint8Array[] = [];
     let isFirst = true;
@@ -57,7 +62,11 @@ export class JsonTransport implements Transport {
 
   finish(status: Status, last?: Uint8Array): void {
     const { response } = this.#exchange;
-    if (!response.headersSent) return sendReply(this.#exchange, this.#whole(status, last));
+    if (!response.headersSent) {
+      const reply = this.#whole(status, last);
+      const headers = { ...reply.headers, ...this.#metadata };
+      return sendReply(this.#exchange, { ...reply, headers });
+    }
     if (status.status === statusCode.ok) response.end();
     else response.end(this.#whole(status).body);
   }
