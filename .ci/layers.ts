@@ -3,7 +3,7 @@
  * this list only; modules of one row do not see one another.
  */
 export const layers: readonly (readonly string[])[] = [
-  ["chain/base"],
+  ["chain/base", "explorer/api", "explorer/site"],
   ["chain/codec", "chain/crypto", "chain/query", "node/ports", "node/log"],
   ["chain/merkle", "grpc"],
   ["chain/types"],
@@ -46,7 +46,7 @@ export const layers: readonly (readonly string[])[] = [
     "node/federation/sign-group",
   ],
   ["node/api/http", "node/api/grpc"],
-  ["node/api/comet", "node/api/cosmos", "node/api/etcd"],
+  ["node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum"],
   ["node/runtime"],
   ["wallet-cli/client", "wallet-cli/keystore", "wallet-cli/render", "wallet-cli/words"],

@@ -32,6 +32,9 @@ function build() {
     const linked = text.replaceAll(named, (name) => fromDist(path, sourceOf(path, name)));
     writeFileSync(join("dist", path), linked);
   }
+  execFileSync(process.execPath, ["explorer/build.js", "dist/explorer/page"], {
+    stdio: ["ignore", "ignore", "inherit"],
+  });
 }
 
 /**

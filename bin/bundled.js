@@ -13,6 +13,7 @@ export const workspaces = [
   "chain",
   "circuits",
   "contracts",
+  "explorer",
   "governance",
   "grpc",
   "node",

@@ -14,7 +14,8 @@ const quietly = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=erro
 
 /**
  * @typedef {{ version?: string, optional?: boolean, dev?: boolean, devOptional?: boolean,
- *   peer?: boolean, os?: string | string[], cpu?: string | string[], libc?: string[] }} Locked
+ *   peer?: boolean, link?: boolean, os?: string | string[], cpu?: string | string[],
+ *   libc?: string[] }} Locked
  */
 
 /** By itself: `node bin/install.js`. */
@@ -67,6 +68,7 @@ function npm(command, { missing, node }) {
 }
 
 /**
+ * A workspace's link has no version, so one that exists is right.
  * @param {(entry: Locked, there: Locked | undefined) => boolean} isWrong given what is locked, and
  *   what is installed in its place
  * @returns {string | undefined} its place
@@ -76,6 +78,7 @@ function firstPackage(isWrong) {
   const installed = existsSync(installedPath) ? packagesOf(installedPath) : {};
   return Object.entries(packagesOf(new URL("package-lock.json", root)))
     .filter(([path]) => path.startsWith("node_modules/"))
+    .filter(([path, entry]) => entry.link !== true || !existsSync(new URL(path, root)))
     .find(([path, entry]) => isWrong(entry, installed[path]))?.[0];
 }
 

@@ -5,6 +5,7 @@
 import type { GasPrices } from "@pyralog/chain/execution";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { FederationConfig, Mode } from "./federation-settings.ts";
+import type { ExplorerConfig } from "./explorer-settings.ts";
 import type { HomePaths } from "./home.ts";
 import type { SnapshotsConfig, StateSyncConfig } from "./state-sync-settings.ts";
 import type { RollupConfig } from "./rollup-settings.ts";
@@ -14,6 +15,7 @@ export interface Config {
   readonly general: GeneralConfig;
   readonly rpc: RpcConfig;
   readonly ethereum: EthereumConfig;
+  readonly explorer: ExplorerConfig;
   readonly p2p: P2pConfig;
   readonly mempool: MempoolConfig;
   readonly consensus: ConsensusConfig;

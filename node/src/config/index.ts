@@ -39,6 +39,7 @@ export { isClusterUntouched } from "./cluster-settings.ts";
 export { createHome, type NewHome } from "./create-home.ts";
 export type { EtcdAccess } from "./etcd-access.ts";
 export { textFromEndpoints } from "./etcd-settings.ts";
+export { isExplorerUntouched, type Audience, type ExplorerConfig } from "./explorer-settings.ts";
 export { isEthereumUntouched } from "./ethereum-settings.ts";
 export {
   failoverAddress,

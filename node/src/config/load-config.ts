@@ -6,6 +6,7 @@ import { refused } from "@pyralog/chain/base";
 import { clusterConflicts, clusterListeners } from "./cluster-conflicts.ts";
 import type { Config } from "./config.ts";
 import { refuseMistakes, type Mistake } from "./config-error.ts";
+import { isExplorerUntouched } from "./explorer-settings.ts";
 import { isEthereumUntouched } from "./ethereum-settings.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
 import { federationPortDefault } from "./federation-settings.ts";
@@ -206,6 +207,9 @@ function conflicts(config: Config): readonly Mistake[] {
     ...(federation.listen === undefined || federation.listen.port === federationPortDefault
       ? []
       : [["federation.laddr", federation.listen] as const]),
+    ...(config.explorer.listen === undefined || isExplorerUntouched(config.explorer)
+      ? []
+      : [["explorer.laddr", config.explorer.listen] as const]),
     // Files of earlier versions do not name it, and may have given the port to another.
     ...(ethereum.listen === undefined || isEthereumUntouched(config)
       ? []

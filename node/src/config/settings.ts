@@ -3,6 +3,7 @@ import { ok, refused } from "@pyralog/chain/base";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { ethereum } from "./ethereum-settings.ts";
+import { explorer } from "./explorer-settings.ts";
 import { federation, modeSetting } from "./federation-settings.ts";
 import { keyPasswordSetting } from "./key-encryption.ts";
 import { originSettings } from "./origin-settings.ts";
@@ -38,6 +39,7 @@ export function readSettings(read: ReadSetting): Values {
     general: general(read),
     rpc: rpc(read),
     ethereum: ethereum(read),
+    explorer: explorer(read),
     p2p: p2p(read),
     mempool: mempool(read),
     stateSync: stateSync(read),
@@ -70,6 +72,7 @@ export function settingsListed(): readonly SettingListed[] {
 export const sectionAbout: Readonly<Record<string, string>> = {
   rpc: "The chain's JSON-RPC server: POST, GET and WebSocket.",
   ethereum: "The Ethereum JSON-RPC server.",
+  explorer: "The explorer: a web application for the chain and the cluster.",
   p2p: "Connections to the chain's other nodes.",
   mempool: "Pending transactions. These limits apply to this node only.",
   consensus: "Consensus timeouts. All validators should use the same values.",

@@ -121,6 +121,9 @@ function addressTaken(error: unknown, config: Config): CommandError | undefined 
     ["rpc.laddr", config.rpc.listen],
     ["instrumentation.prometheus_listen_addr", config.instrumentation.listen],
     ...clusterListeners(config.cluster),
+    ...(config.explorer.listen === undefined
+      ? []
+      : [["explorer.laddr", config.explorer.listen] as const]),
     ...(config.federation.listen === undefined
       ? []
       : [["federation.laddr", config.federation.listen] as const]),

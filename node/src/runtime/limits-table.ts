@@ -25,6 +25,7 @@ import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { sequencerLimits } from "#validator/sequencer";
 import { ethereumLimits } from "#api/ethereum";
+import { explorerLimits } from "#api/explorer";
 import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
 import { signGroupLimits } from "#federation/sign-group";
@@ -79,6 +80,7 @@ const defaults = {
   "node/api/etcd": etcdLimits,
   "node/cluster/external-etcd": externalEtcdLimits,
   "node/api/ethereum": ethereumLimits,
+  "node/api/explorer": explorerLimits,
 };
 
 export type Limits = typeof defaults;

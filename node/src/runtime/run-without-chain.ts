@@ -2,6 +2,7 @@
 import type { DataSetup } from "#config";
 import type { LinkControl, LogOptions, Logs } from "#io";
 import { startCluster } from "./cluster/start-cluster.ts";
+import { openExplorer } from "./explorer/open-explorer.ts";
 import { federationOrderOf } from "./federation/federation-order.ts";
 import { InDoubtCount } from "./metrics/in-doubt-count.ts";
 import { createMetricsServer } from "./metrics/metrics-server.ts";
@@ -38,6 +39,7 @@ export async function runWithoutChain(parts: {
     log: parts.logOptions,
     links,
     chain: undefined,
+    explorer: await openExplorer(parts),
     metrics,
     inDoubt: new InDoubtCount(metrics),
     failed,

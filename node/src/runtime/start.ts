@@ -45,6 +45,7 @@ import { createRpcServer, type NodeInfo } from "#api/comet";
 import { ClientMemory } from "#api/http";
 import { InDoubtCount } from "./metrics/in-doubt-count.ts";
 import { openEthereum } from "./open-ethereum.ts";
+import { chainSideOf, openExplorer } from "./explorer/open-explorer.ts";
 import { openCluster } from "./cluster/open-cluster.ts";
 import { runWithoutChain } from "./run-without-chain.ts";
 import { openFailover } from "./failover/failover.ts";
@@ -189,10 +190,12 @@ async function run(parts: Run): Promise<void> {
   const served = { node, application, wire, info: inDoubt.shownIn(info), metrics, crypto };
   const rpcPort = await openRpc(parts, served);
   await startMetrics({ setup, metrics, log: logs.module("rpc"), closing });
+  const explorer = await openExplorer(parts, chainSideOf({ node, failover, info, rpcPort }));
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  await openCluster({ ...parts, metrics }, { failover, inDoubt, node, application, crypto, wire });
+  const chainSide = { failover, inDoubt, node, application, crypto, wire, explorer };
+  await openCluster({ ...parts, metrics }, chainSide);
 }
 
 async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {

@@ -19,9 +19,9 @@ export function screenFrom(facts: ScreenFacts): string {
   const rule = "─".repeat(columns);
   const title = `Pyralog Network · ${network.chainId} · ${counted(network)}`;
   return [
+    ...explorerLine(network),
     title,
     cut(`home ${home}`),
-    rule,
     ...nodeLines(facts),
     rule,
     ...validatorLines(facts),
@@ -31,6 +31,11 @@ export function screenFrom(facts: ScreenFacts): string {
     rule,
     "npx pyralog tx send bob 1.5pyr --from alice --yes     npx pyralog-testnet --help",
   ].join("\n");
+}
+
+export function explorerLine({ clusters }: NetworkFile): readonly string[] {
+  const url = clusters[0]?.nodes[0]?.explorer;
+  return url === undefined ? [] : [`Explorer ${url}`];
 }
 
 function nodeLines({ network }: ScreenFacts): readonly string[] {

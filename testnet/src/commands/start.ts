@@ -19,6 +19,7 @@ import {
   type NodeExit,
   type NodeView,
 } from "#processes";
+import { payFromFaucet } from "./faucet.ts";
 import { fundedBalances } from "./funded-balances.ts";
 import { basePortText, startOptionsFrom, type StartFlags, type StartOptions } from "./options.ts";
 import { screenFrom } from "./screen.ts";
@@ -67,6 +68,7 @@ async function runNetwork(options: StartOptions): Promise<void> {
     exited(exit) {
       if (isAnnounced) sayExit(exit, options);
     },
+    faucet: (to) => payFromFaucet(options.home, { to, amount: "1000pyr" }),
     waiting: (missing) => say(`Waiting for ${missing}.`),
   });
   try {

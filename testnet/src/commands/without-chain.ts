@@ -2,6 +2,7 @@
 import { tableFromRows } from "@pyralog/wallet-cli/render";
 import { isServing, type NetworkFile } from "#processes";
 import { nodesIn } from "./running-network.ts";
+import { explorerLine } from "./screen.ts";
 
 const rowsMax = 12;
 
@@ -13,6 +14,7 @@ export function dataScreenFrom(network: NetworkFile, home: string): string {
   const rule = "─".repeat(80);
   const [first, second] = network.clusters.map(({ nodes: [node] }) => node?.etcd);
   return [
+    ...explorerLine(network),
     `Pyralog · ${title} · no chain`,
     `home ${home}`,
     rule,

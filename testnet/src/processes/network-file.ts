@@ -18,6 +18,8 @@ export interface NetworkNode {
   readonly etcd: string;
   /** Ethereum's JSON-RPC; absent where an earlier version wrote the file. */
   readonly ethereum?: string;
+  /** The explorer's URL; absent where an earlier version wrote the file. */
+  readonly explorer?: string;
   /** `NODE_ID@HOST:PORT` as a seed; absent where an earlier version wrote the file. */
   readonly federation?: string;
 }

@@ -26,6 +26,8 @@ export interface NodeProcessOptions {
   /** Settings that win over the home's files, as `{"rpc.laddr": "tcp://…"}`. */
   readonly settings: Readonly<Record<string, string>>;
   readonly exited: (exit: NodeExit) => void;
+  /** Pays an address for the node's explorer. */
+  readonly faucet?: ((address: string) => Promise<unknown>) | undefined;
 }
 
 /** One run that differs from the usual one. */
@@ -88,10 +90,27 @@ export class NodeProcess {
     this.#stopping = false;
     this.#lastExit = undefined;
     this.#bounding = setInterval(() => boundLog(path), boundLogMs).unref();
+    child.on("message", (message) => {
+      if (typeof message !== "object" || !("faucet" in message)) return;
+      void this.#pay(String(message.faucet)).then((faucetProblem) =>
+        // The node may have ended meanwhile.
+        child.send({ faucetProblem }, () => undefined),
+      );
+    });
     child.once("error", () => {
       if (child.pid === undefined) this.#ended(child, { code: null, signal: null });
     });
     child.once("exit", (...[code, signal]) => this.#ended(child, { code, signal }));
+  }
+
+  /** Returns what went wrong, or null. */
+  async #pay(address: string): Promise<string | null> {
+    const { faucet } = this.#options;
+    if (faucet === undefined) return "This network has no faucet.";
+    return faucet(address).then(
+      () => null,
+      (error: unknown) => (error instanceof Error ? error.message : String(error)),
+    );
   }
 
   /** At once, as a power cut would end it. */

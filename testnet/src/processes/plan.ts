@@ -17,6 +17,7 @@ export interface NodePlan {
   readonly raftPort: number;
   /** Where wallets and tools made for Ethereum connect. */
   readonly ethereumPort: number;
+  readonly explorerPort: number;
 }
 
 export const basePortDefault = 26_656;
@@ -36,6 +37,8 @@ const dataOffset = 5;
 /** As with the data's: usually 8545. */
 const ethereumPortDefault = 8_545;
 const ethereumOffset = 7;
+const explorerPortDefault = 8_080;
+const explorerOffset = 9;
 
 /** A new network's, in cluster-major order. */
 export function planNodes(options: {
@@ -100,6 +103,7 @@ export function planNode(options: {
     dataPort,
     raftPort: dataPort + 1,
     ethereumPort: beside(ethereumPortDefault, ethereumOffset),
+    explorerPort: beside(explorerPortDefault, explorerOffset),
   };
 }
 
@@ -131,6 +135,15 @@ export function ethereumUrl(plan: NodePlan): string {
   return `http://127.0.0.1:${plan.ethereumPort}`;
 }
 
+export function explorerUrl(plan: NodePlan): string {
+  return `http://127.0.0.1:${plan.explorerPort}`;
+}
+
+/** Many programs use 8080, so a taken port moves the explorer alone, not the whole block. */
+export function withSpareExplorerPort<Plan extends NodePlan>(plan: Plan): Plan {
+  return { ...plan, explorerPort: plan.p2pPort + explorerOffset };
+}
+
 export function metricsUrl(plan: NodePlan): string {
   return `http://127.0.0.1:${plan.metricsPort}/metrics`;
 }
@@ -150,6 +163,11 @@ export function settingsOf(
   return {
     "rpc.laddr": `tcp://127.0.0.1:${node.rpcPort}`,
     "ethereum.laddr": `tcp://127.0.0.1:${node.ethereumPort}`,
+    "explorer.laddr": `tcp://127.0.0.1:${node.explorerPort}`,
+    "explorer.peers": all
+      .filter(({ name }) => name !== node.name)
+      .map(explorerUrl)
+      .join(","),
     "p2p.laddr": `tcp://127.0.0.1:${node.p2pPort}`,
     "p2p.persistent_peers": peers
       .map(({ peerId, p2pPort }) => `${peerId}@127.0.0.1:${p2pPort}`)

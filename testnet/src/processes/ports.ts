@@ -1,7 +1,7 @@
 /** Looks for ports that nobody listens on. */
 import { createServer } from "node:net";
 import { NetworkError } from "./network-error.ts";
-import { planNodes, portsOf, portsOfBlock } from "./plan.ts";
+import { planNodes, portsOf, portsOfBlock, withSpareExplorerPort, type NodePlan } from "./plan.ts";
 
 const blocksTried = 40;
 const portMax = 65_535;
@@ -44,6 +44,10 @@ async function firstTaken(options: {
   const ports = planNodes({ home: "", ...options }).flatMap(portsOf);
   const free = await Promise.all(ports.map(isPortFree));
   return ports.find((_, index) => free[index] !== true);
+}
+
+export async function withFreeExplorerPort<Plan extends NodePlan>(plan: Plan): Promise<Plan> {
+  return (await isPortFree(plan.explorerPort)) ? plan : withSpareExplorerPort(plan);
 }
 
 export function isPortFree(port: number): Promise<boolean> {

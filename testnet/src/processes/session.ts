@@ -22,15 +22,24 @@ import {
 import { NetworkError } from "./network-error.ts";
 import { createCluster } from "./new-cluster.ts";
 import { logPath } from "./log-file.ts";
-import type { NodeExit } from "./node-process.ts";
+import type { NodeExit, NodeProcessOptions } from "./node-process.ts";
 import type { Around } from "./new-member.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
-import { ethereumUrl, metricsUrl, placeOf, planNamed, rpcUrl, type NodeWithPeer } from "./plan.ts";
-import { findPorts } from "./ports.ts";
+import {
+  ethereumUrl,
+  explorerUrl,
+  metricsUrl,
+  placeOf,
+  planNamed,
+  rpcUrl,
+  type NodePlan,
+  type NodeWithPeer,
+} from "./plan.ts";
+import { findPorts, withFreeExplorerPort } from "./ports.ts";
 import { awaitServing } from "./serving-nodes.ts";
 import { Supervisor, type NodeReport } from "./supervisor.ts";
 
-export interface SessionOptions extends NetworkOptions {
+export interface SessionOptions extends NetworkOptions, Pick<NodeProcessOptions, "faucet"> {
   readonly basePort: number;
   /** How long the network may get no nearer to its first new block; two minutes unless given. */
   readonly readyTimeoutMs?: number;
@@ -67,8 +76,9 @@ export class Session {
     readonly network: LocalNetwork;
     readonly basePort: number;
     readonly portTaken: number | undefined;
+    readonly plans: readonly NodePlan[];
   }) {
-    const { options, network, basePort } = parts;
+    const { options, network, basePort, plans } = parts;
     this.#accounts = network.accounts;
     this.portTaken = parts.portTaken;
     this.upgrades = network.upgrades;
@@ -77,11 +87,10 @@ export class Session {
     this.#waiting = options.waiting ?? (() => undefined);
     this.#network = network;
     this.#basePort = basePort;
-    const names = [...network.peerIds.keys()];
-    const plans = planNamed({ home: options.home, names, basePort });
     this.#nodes = plans.map((plan) => ({ ...plan, peerId: network.peerIds.get(plan.name) ?? "" }));
     this.#supervisor = new Supervisor({
       nodes: this.#nodes,
+      faucet: options.faucet,
       exited: (exit) => {
         if (this.#stopping) return;
         this.#saveIfItCan();
@@ -101,7 +110,9 @@ export class Session {
       clusters: network.peerIds.size,
       basePort: options.basePort,
     });
-    const session = new Session({ options, network, basePort, portTaken: taken });
+    const planned = planNamed({ home, names: [...network.peerIds.keys()], basePort });
+    const plans = await Promise.all(planned.map(withFreeExplorerPort));
+    const session = new Session({ options, network, basePort, portTaken: taken, plans });
     try {
       session.#supervisor.startAll();
       session.#save();
@@ -190,6 +201,7 @@ export class Session {
       rpc: hasChain(this.#network) ? rpcUrl(node) : "",
       p2p: node.p2pPort,
       metrics: metricsUrl(node),
+      explorer: explorerUrl(node),
       etcd: this.#outside.get(node.name) ?? `127.0.0.1:${node.dataPort}`,
       ...(hasChain(this.#network) ? { ethereum: ethereumUrl(node) } : {}),
       ...(this.#network.mode === "single"
@@ -312,7 +324,7 @@ export class Session {
       accounts: this.#accounts,
     });
     this.#accounts = accounts;
-    this.#startNew(node);
+    this.#startNew(await withFreeExplorerPort(node));
     return node.name;
   }
 
@@ -320,7 +332,7 @@ export class Session {
     // It speaks to a cluster's data: a network without this starts sooner.
     const { createMember, promoteMember } = await import("./new-member.ts");
     const node = await createMember({ ...this.#around(), cluster });
-    this.#startNew(node);
+    this.#startNew(await withFreeExplorerPort(node));
     this.#saveIfItCan();
     const isOver = (): boolean =>
       this.reports().some(({ name, state }) => name === node.name && state === "exited");

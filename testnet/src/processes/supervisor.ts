@@ -1,10 +1,15 @@
 /** All nodes of a local network: started side by side, stopped together within two seconds. */
 import { Disturbances } from "./disturbances.ts";
 import { NetworkError } from "./network-error.ts";
-import { NodeProcess, type NodeExit, type NodeState } from "./node-process.ts";
+import {
+  NodeProcess,
+  type NodeExit,
+  type NodeProcessOptions,
+  type NodeState,
+} from "./node-process.ts";
 import { settingsOf, type NodeWithPeer } from "./plan.ts";
 
-export interface SupervisorOptions {
+export interface SupervisorOptions extends Pick<NodeProcessOptions, "faucet"> {
   readonly nodes: readonly NodeWithPeer[];
   readonly exited: (exit: NodeExit) => void;
 }
@@ -25,18 +30,18 @@ const stopTimeoutMs = 1600;
 
 export class Supervisor {
   readonly #nodes = new Map<string, Supervised>();
-  readonly #exited: (exit: NodeExit) => void;
+  readonly #handlers: Omit<SupervisorOptions, "nodes">;
   readonly #disturbances = new Disturbances();
 
-  constructor({ nodes, exited }: SupervisorOptions) {
-    this.#exited = exited;
+  constructor({ nodes, ...handlers }: SupervisorOptions) {
+    this.#handlers = handlers;
     for (const plan of nodes) this.add(plan);
   }
 
   /** Known from now on, and not started yet. */
   add(plan: NodeWithPeer): void {
     const { name, home } = plan;
-    const process = new NodeProcess({ name, home, settings: {}, exited: this.#exited });
+    const process = new NodeProcess({ name, home, settings: {}, ...this.#handlers });
     this.#nodes.set(name, { plan, process });
   }
 

@@ -262,6 +262,7 @@ export class Fleet {
       "federation.laddr": `tcp://127.0.0.1:${plan.federationPort}`,
       // Who dials whom is the scenario's choice.
       "federation.seeds": "",
+      "explorer.laddr": "",
       ...this.#settings,
       "rpc.laddr": `tcp://127.0.0.1:${plan.rpcPort}`,
       "p2p.laddr": `tcp://127.0.0.1:${plan.p2pPort}`,

@@ -29,6 +29,7 @@ interface ReadyEvent {
       readonly metrics: string;
       readonly etcd: string;
       readonly ethereum: string;
+      readonly explorer: string;
     }[];
   }[];
   readonly accounts: readonly {

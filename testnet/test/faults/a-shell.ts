@@ -37,6 +37,7 @@ export class Shell {
       PYRALOG_CLUSTER_PEER_LADDR: at(3),
       PYRALOG_FEDERATION_LADDR: at(4),
       PYRALOG_ETHEREUM_LADDR: at(7),
+      PYRALOG_EXPLORER_LADDR: "",
       PYRALOG_INSTRUMENTATION_PROMETHEUS_LISTEN_ADDR: at(8),
       ADDRESS: `127.0.0.1:${port}`,
       FEDERATION: `127.0.0.1:${port + 4}`,

@@ -26,6 +26,7 @@ const packages = [
   "governance",
   "circuits",
   "contracts",
+  "explorer",
   "grpc",
   "node",
   "wallet-cli",

@@ -74,6 +74,7 @@ function listenersOf(config: Config): readonly (readonly [key: string, address: 
     ...clusterListeners(cluster),
     ["federation.laddr", general.mode !== "single" && federation.listen],
     ["ethereum.laddr", hasChain && ethereum.listen],
+    ["explorer.laddr", config.explorer.listen],
     [
       "instrumentation.prometheus_listen_addr",
       instrumentation.prometheus && instrumentation.listen,

@@ -12,6 +12,7 @@ import { startDiscovery } from "../federation/start-discovery.ts";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { MetricsRegistry } from "../metrics/metrics.ts";
 import { openChainGateway } from "../open-chain-gateway.ts";
+import type { ClusterSource } from "./describe-cluster.ts";
 import { startCluster } from "./start-cluster.ts";
 
 interface Run {
@@ -33,6 +34,7 @@ interface ChainSide {
   readonly application: Application;
   readonly crypto: Crypto;
   readonly wire: ObservedWire;
+  readonly explorer: ClusterSource;
 }
 
 export async function openCluster(run: Run, side: ChainSide): Promise<void> {
@@ -61,7 +63,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     nodeKey,
     genesis: { chainId },
   } = setup;
-  const { failover, inDoubt, wire, ...chainSide } = side;
+  const { failover, inDoubt, wire, explorer, ...chainSide } = side;
   const gateway = {
     ...chainSide,
     clock: systemClock,
@@ -85,6 +87,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     links,
     chain,
     inDoubt,
+    explorer,
     metrics: run.metrics,
     membersChanged: (view) => failover?.followCluster(view),
     entry: run.outer.clusterEntry,

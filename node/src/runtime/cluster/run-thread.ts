@@ -27,6 +27,7 @@ import {
 import type { Disk, Table } from "#ports";
 import { startFederation } from "../federation/cluster-federation.ts";
 import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
+import { describeCluster } from "./describe-cluster.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
 import { ThreadChain } from "./thread-chain.ts";
 import {
@@ -63,6 +64,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   parentPort.on("message", (call: ClusterCall) => {
     if (call.kind === "links") links.set(call.conditions);
     else if (call.kind === "stop") void stop();
+    else if (call.kind === "describe") tell({ kind: "described", description: describe() });
     else chain.hear(call);
   });
   const table = await openTable(`${directory}/data.db`, { log, bufferBytes });
@@ -84,6 +86,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const ports = { clock: systemClock, timers: systemTimers, entropy: systemEntropy };
   const replicator = new Replicator({ ...ports, member, network: federation.network, log, failed });
   relayMetrics(replicator, "");
+  const describe = describeCluster({ member, replicator, federation });
   const { host, port } = config.listen;
   const tls = tlsFrom(config);
   const self = await peerIdFromSecretKey(order.secretKey);

@@ -8,6 +8,7 @@ import type { MetricsRegistry } from "../metrics/metrics.ts";
 import type { LinkControl, LogOptions } from "#io";
 import type { Discovered, ObservedWire } from "#ports";
 import type { FederationOrder } from "../federation/federation-order.ts";
+import type { ClusterDescription, ClusterSource } from "./describe-cluster.ts";
 import {
   errorFromPortable,
   type ClusterCall,
@@ -29,6 +30,7 @@ interface Parts {
   /** None where the cluster takes no part in transactions across clusters. */
   readonly chain: ChainGateway | undefined;
   readonly inDoubt: InDoubtCount;
+  readonly explorer: ClusterSource;
   readonly metrics: Pick<MetricsRegistry, "relay">;
   readonly membersChanged?: (view: ClusterView) => void;
   /** What the thread runs, if not the usual. */
@@ -64,10 +66,12 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
       if (news.kind === "members") return parts.membersChanged?.(news.view);
       if (news.kind === "metrics") return parts.metrics.relay(news.text);
       if (news.kind === "peers") return suggest(news.discovered);
+      if (news.kind === "described") return undefined;
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);
       thread.once("exit", () => unfollow?.());
+      if (parts.setup.etcd === undefined) parts.explorer.describe = () => describe(thread);
       isOpen = true;
       resolve({ stop });
     });
@@ -90,4 +94,15 @@ function orderOf(parts: Parts): ClusterOrder {
     log: parts.log,
     links: parts.links.conditions,
   };
+}
+
+function describe(thread: Worker): Promise<ClusterDescription> {
+  return new Promise((resolve) => {
+    thread.on("message", function hear(news: ClusterEvent) {
+      if (news.kind !== "described") return;
+      thread.off("message", hear);
+      resolve(news.description);
+    });
+    thread.postMessage({ kind: "describe" } satisfies ClusterCall);
+  });
 }

@@ -6,6 +6,7 @@ import type { LinkConditions, LogOptions } from "#io";
 import { PortError, type Discovered, type PortErrorCode } from "#ports";
 import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
 import type { ClusterView } from "#federation/sign-group";
+import type { ClusterDescription } from "./describe-cluster.ts";
 import type { FederationOrder } from "../federation/federation-order.ts";
 
 export interface ClusterOrder {
@@ -33,11 +34,13 @@ export interface ClusterOrder {
 /** What the thread is told while it runs. */
 export type ClusterCall =
   | { readonly kind: "stop" }
+  | { readonly kind: "describe" }
   | { readonly kind: "links"; readonly conditions: LinkConditions }
   | ChainCall;
 
 export type ClusterEvent =
   | { readonly kind: "open" }
+  | { readonly kind: "described"; readonly description: ClusterDescription }
   | { readonly kind: "metrics"; readonly text: string }
   | { readonly kind: "peers"; readonly discovered: Discovered }
   | { readonly kind: "members"; readonly view: ClusterView }

@@ -1,0 +1,111 @@
+/** Transactions and messages in the wallet's words. Loaded on demand: it knows every message. */
+import { decode } from "@ethereumjs/rlp";
+import { hexFromBytes } from "@pyralog/chain/base";
+import { authInfoWire, txBodyWire, txRawWire, type Any } from "@pyralog/chain/codec";
+import { ethereumResultWire, type Tried } from "@pyralog/wallet-cli/client";
+import { bech32FromAddress, hexFromAddress, plain } from "@pyralog/wallet-cli/render";
+import { fieldsText, jsonFromAny, knownType, wordsOf } from "@pyralog/wallet-cli/words";
+import { amounts, exactAmount } from "../format.ts";
+import { chain, denom } from "./head.ts";
+
+export interface Said {
+  readonly words: string;
+  /** All fields, as indented JSON. */
+  readonly json: string;
+}
+
+export interface Described {
+  readonly messages: readonly Said[];
+  readonly memo: string;
+  readonly fee: string;
+  readonly ethereumHash?: string;
+}
+
+const cosmosStart = 0x0a;
+
+/** `data` is the transaction's result. A block may hold bytes that are no transaction. */
+export function describeTx({ tx, data }: { tx: Uint8Array; data: Uint8Array }): Described {
+  try {
+    return tx[0] === cosmosStart ? describeCosmos(tx) : describeEthereum(tx, data);
+  } catch {
+    const words = `Holds ${tx.length} bytes that cannot be decoded`;
+    return { messages: [{ words, json: "" }], memo: "", fee: "unknown" };
+  }
+}
+
+export function say(message: Any): Said {
+  try {
+    const words = plain(wordsOf(message, { amount: exactAmount }));
+    const isKnown = knownType(message.typeUrl) !== undefined;
+    const json = isKnown ? JSON.stringify(jsonFromAny(message, knownType), undefined, 2) : "";
+    return { words: words.charAt(0).toUpperCase() + words.slice(1), json };
+  } catch {
+    return { words: plain(`${message.typeUrl} ${fieldsText(message.value)}`), json: "" };
+  }
+}
+
+function describeCosmos(tx: Uint8Array): Described {
+  const { bodyBytes, authInfoBytes } = txRawWire.decode(tx);
+  const { messages, memo } = txBodyWire.decode(bodyBytes);
+  const fee = authInfoWire.decode(authInfoBytes).fee?.amount ?? [];
+  return { messages: messages.map(say), memo, fee: amounts(fee) };
+}
+
+function describeEthereum(tx: Uint8Array, data: Uint8Array): Described {
+  const [type = 0] = tx;
+  const isLegacy = type >= 0xc0;
+  const fields = decode(isLegacy ? tx : tx.subarray(1));
+  // Each later type has one more field before the recipient.
+  const at = isLegacy ? 3 : Math.min(3 + type, 5);
+  const [to, value, input] = [at, at + 1, at + 2].map((index) => {
+    const field = fields[index];
+    return field instanceof Uint8Array ? field : new Uint8Array(0);
+  });
+  const { contract, price, gasUsed, hash } = ethereumResultWire.decode(data);
+  const paid = exactAmount({ denom: denom(), amount: numberFrom(value) });
+  const words =
+    to === undefined || to.length === 0
+      ? `Creates the contract ${hexFromAddress(contract)}`
+      : callWords(hexFromAddress(to), { paid, size: input?.length ?? 0 });
+  const fee = exactAmount({ denom: denom(), amount: BigInt(price) * gasUsed });
+  return {
+    messages: [{ words, json: "" }],
+    memo: "",
+    fee,
+    ethereumHash: `0x${hexFromBytes(hash)}`,
+  };
+}
+
+const nativeContracts = new Map([
+  [0x800n, "the staking contract"],
+  [0x805n, "the voting contract"],
+]);
+
+function callWords(to: string, { paid, size }: { paid: string; size: number }): string {
+  if (size === 0) return `Sends ${paid} to ${to}`;
+  return `Calls ${nativeContracts.get(BigInt(to)) ?? to} with ${size} bytes of data and ${paid}`;
+}
+
+function numberFrom(bytes: Uint8Array = new Uint8Array(0)): bigint {
+  return BigInt(`0x0${hexFromBytes(bytes)}`);
+}
+
+/** One value of the state that a proposal would change. */
+export function describeChange({ module, key, before, after }: Tried["changes"][number]): {
+  readonly what: string;
+  readonly before: string;
+  readonly after: string;
+} {
+  const isBalance = module === "bank" && key[0] === 2 && key[1] === 20;
+  const shown = (value: Uint8Array): string => {
+    if (!isBalance) return value.length === 0 ? "nothing" : plain(fieldsText(value));
+    return exactAmount({
+      denom: new TextDecoder().decode(key.slice(22)),
+      amount: numberFrom(value),
+    });
+  };
+  const what = isBalance
+    ? `Balance of ${bech32FromAddress(key.slice(2, 22), chain().prefix)}`
+    : module;
+  return { what, before: shown(before), after: shown(after) };
+}

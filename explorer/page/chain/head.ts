@@ -1,0 +1,90 @@
+/** Follows the chain: its description, its height and its latest blocks. */
+import { computed, signal } from "@preact/signals";
+import { defined } from "@pyralog/chain/base";
+import { JsonNode } from "@pyralog/chain/types";
+import {
+  createRpc,
+  fetchChain,
+  fetchStatus,
+  type Chain,
+  type Rpc,
+} from "@pyralog/wallet-cli/client";
+import { site } from "../site.ts";
+
+export interface BlockRow {
+  readonly height: bigint;
+  readonly hash: string;
+  readonly timeMs: number;
+  readonly txCount: number;
+  /** The consensus address, in upper-case hex. */
+  readonly proposer: string;
+}
+
+export const blocksPerCall = 20n;
+const recentMax = 100;
+
+export const described = signal<Chain | undefined>(undefined);
+export const isCatchingUp = signal(false);
+/** Newest first, without gaps. */
+export const recent = signal<readonly BlockRow[]>([]);
+export const height = computed(() => recent.value[0]?.height ?? 0n);
+/** Changes only with a block that has transactions. */
+export const txHeight = signal(0n);
+/** Changes every fifth block. */
+export const slowHeight = computed(() => height.value / 5n);
+
+export function rpc(): Rpc {
+  return createRpc(new URL(site.value.rpc ?? "", location.href).href);
+}
+
+export async function call(
+  method: string,
+  params: Record<string, unknown> = {},
+): Promise<JsonNode> {
+  return new JsonNode(await rpc().call(method, params));
+}
+
+export function chain(): Chain {
+  return defined(described.value, "the chain's pages are shown once it is described");
+}
+
+export function denom(): string {
+  return chain().denominations[0]?.base ?? "apyr";
+}
+
+export async function followChain(): Promise<void> {
+  const status = await fetchStatus(rpc());
+  described.value ??= await fetchChain(rpc());
+  // The local network was reset.
+  if (status.chainId !== chain().chainId) location.reload();
+  isCatchingUp.value = status.catchingUp;
+  const fresh = await fetchSince(height.value, status.height);
+  if (fresh.length === 0) return;
+  const isJoined = fresh.at(-1)?.height === height.value + 1n;
+  recent.value = [...fresh, ...(isJoined ? recent.value : [])].slice(0, recentMax);
+  const withTxs = fresh.find(({ txCount }) => txCount > 0);
+  if (withTxs !== undefined || !isJoined) txHeight.value = withTxs?.height ?? status.height;
+}
+
+async function fetchSince(known: bigint, latest: bigint): Promise<readonly BlockRow[]> {
+  const tops = Array.from({ length: 5 }, (_, page) => latest - BigInt(page) * blocksPerCall);
+  const pages = tops
+    .filter((top) => top > known)
+    // Older blocks may be pruned.
+    .map((top) => (top === latest ? fetchRows(top) : fetchRows(top).catch(() => [])));
+  return (await Promise.all(pages)).flat().filter((row) => row.height > known);
+}
+
+/** The block at `top`, and up to 19 before it. */
+export async function fetchRows(top: bigint): Promise<readonly BlockRow[]> {
+  const minHeight = String(top > blocksPerCall ? top - blocksPerCall + 1n : 1n);
+  const answer = await call("blockchain", { minHeight, maxHeight: String(top) });
+  const metas = answer.get("block_metas").list();
+  return metas.map((meta) => ({
+    height: meta.get("header").get("height").int64(),
+    hash: meta.get("block_id").get("hash").text(),
+    timeMs: Date.parse(meta.get("header").get("time").text()),
+    txCount: Number(meta.get("num_txs").int64()),
+    proposer: meta.get("header").get("proposer_address").text(),
+  }));
+}

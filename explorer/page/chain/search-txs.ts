@@ -1,0 +1,27 @@
+import { call } from "./head.ts";
+
+export interface TxRow {
+  readonly hash: string;
+  readonly height: bigint;
+  readonly isFailed: boolean;
+  readonly tx: Uint8Array;
+  readonly data: Uint8Array;
+}
+
+/** One page, the newest first. */
+export async function searchTxs(
+  query: string,
+  { page, size }: { readonly page: number; readonly size: number },
+): Promise<{ readonly rows: readonly TxRow[]; readonly total: number }> {
+  const paging = { page: String(page), per_page: String(size), order_by: "desc" };
+  const answer = await call("tx_search", { query, prove: false, ...paging });
+  const txs = answer.get("txs").list();
+  const rows = txs.map((found) => ({
+    hash: found.get("hash").text(),
+    height: found.get("height").int64(),
+    isFailed: found.get("tx_result").get("code").uint32() !== 0,
+    tx: found.get("tx").base64(),
+    data: found.get("tx_result").get("data").base64(),
+  }));
+  return { rows, total: Number(answer.get("total_count").int64()) };
+}

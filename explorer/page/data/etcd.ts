@@ -1,0 +1,144 @@
+/** The cluster's etcd API as JSON, with the visitor's own token. Keys and values are base64. */
+import { signal } from "@preact/signals";
+import { base64FromBytes, bytesFromBase64 } from "@pyralog/chain/base";
+import { fetchJson, HttpError, post, request, sleep } from "../site.ts";
+
+export interface Entry {
+  readonly key: string;
+  readonly value?: string;
+  readonly mod_revision: string;
+  readonly version?: string;
+  readonly lease?: string;
+}
+
+export interface Change {
+  readonly type?: "DELETE";
+  readonly kv: Entry;
+}
+
+export const pageSize = 25;
+/** The token is kept in memory only, and the password not at all. */
+export const session = signal<{ readonly user: string; readonly token: string } | undefined>(
+  undefined,
+);
+export const needsSignIn = signal(false);
+
+function asVisitor(body: unknown): RequestInit {
+  return post(body, session.value === undefined ? {} : { authorization: session.value.token });
+}
+
+async function ask<Value>(route: string, body: unknown): Promise<Value> {
+  try {
+    return await fetchJson<Value>(`api/data/${route}`, asVisitor(body));
+  } catch (error) {
+    if (!(error instanceof HttpError)) throw error;
+    if (
+      error.status === 401 ||
+      /user name is empty|revision of auth store is old/.test(error.message)
+    )
+      signOut();
+    throw new Error(error.message.replace(/^etcdserver: /, ""), { cause: error });
+  }
+}
+
+export async function signIn(user: string, password: string): Promise<void> {
+  const { token } = await ask<{ token: string }>("auth/authenticate", { name: user, password });
+  session.value = { user, token };
+  needsSignIn.value = false;
+}
+
+export function signOut(): void {
+  session.value = undefined;
+  needsSignIn.value = true;
+}
+
+export function encode(text: string): string {
+  return base64FromBytes(new TextEncoder().encode(text));
+}
+
+/** Undefined for bytes that a text field would not give back unchanged. */
+export function decode(base64 = ""): string | undefined {
+  try {
+    const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(
+      bytesFromBase64(base64),
+    );
+    return /[^\P{Cc}\n\t]/u.test(text) ? undefined : text;
+  } catch {
+    return undefined;
+  }
+}
+
+function rangeOf(prefix: string): { readonly key: string; readonly range_end: string } {
+  if (prefix === "") return { key: "AA==", range_end: "AA==" };
+  // UTF-8 has no byte 0xff, so the last one can be incremented.
+  const bytes = new TextEncoder().encode(prefix);
+  const end = bytes.with(bytes.length - 1, (bytes.at(-1) ?? 0) + 1);
+  return { key: encode(prefix), range_end: base64FromBytes(end) };
+}
+
+/** One page: from the prefix's first key, or after the given one. `count` is of all from there. */
+export function fetchPage(
+  prefix: string,
+  after: string | undefined,
+): Promise<{ kvs?: readonly Entry[]; more?: boolean; count?: string }> {
+  const from =
+    after === undefined
+      ? {}
+      : { key: base64FromBytes(Uint8Array.of(...bytesFromBase64(after), 0)) };
+  return ask("kv/range", { ...rangeOf(prefix), ...from, limit: pageSize });
+}
+
+/** Writes, or without a value deletes, only if the key is still as the visitor saw it. */
+export async function write(seen: Entry, value: string | undefined): Promise<void> {
+  const { key, mod_revision, lease } = seen;
+  const operation =
+    value === undefined
+      ? { request_delete_range: { key } }
+      : { request_put: { key, value, ignore_lease: lease !== undefined } };
+  const compare = [{ key, target: "MOD", result: "EQUAL", mod_revision }];
+  const { succeeded } = await ask<{ succeeded?: boolean }>("kv/txn", {
+    compare,
+    success: [operation],
+  });
+  if (succeeded === true) return;
+  throw new Error(
+    mod_revision === "0"
+      ? "This key exists already. Open it from the list to change it."
+      : "Someone has changed this key since you opened it. Nothing was written. Open it again.",
+  );
+}
+
+/** Reports changes until aborted, and none each time that the watch is opened or opened again. */
+export async function watch(
+  prefix: string,
+  { signal: stop, changed }: { signal: AbortSignal; changed: (changes: readonly Change[]) => void },
+): Promise<void> {
+  while (!stop.aborted) {
+    const opened = request("api/data/watch", {
+      ...asVisitor({ create_request: rangeOf(prefix) }),
+      signal: stop,
+    });
+    // The list's own request reports what is wrong.
+    await opened.then((response) => readLines(response, changed)).catch(() => undefined);
+    await sleep(2_000);
+  }
+}
+
+async function readLines(
+  { body }: Response,
+  changed: (changes: readonly Change[]) => void,
+): Promise<void> {
+  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
+  let rest = "";
+  for (let read = await reader?.read(); read?.done === false; read = await reader?.read()) {
+    const lines = (rest + read.value).split("\n");
+    rest = lines.pop() ?? "";
+    const results = lines
+      .filter((line) => line !== "")
+      .map((line) => JSON.parse(line).result ?? { canceled: true });
+    if (results.some((result) => result.canceled === true)) return reader?.cancel();
+    if (results.length > 0) changed(results.flatMap((result) => result.events ?? []));
+    // A flood of writes must leave the page time to draw.
+    await sleep(20);
+  }
+}

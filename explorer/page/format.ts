@@ -1,0 +1,60 @@
+import { displayFromAmount, plain } from "@pyralog/wallet-cli/render";
+import { chain, denom } from "./chain/head.ts";
+
+export function count(value: bigint | number): string {
+  return value.toLocaleString("en");
+}
+
+export function counted(value: bigint | number, noun: string): string {
+  return `${count(value)} ${noun}${Number(value) === 1 ? "" : "s"}`;
+}
+
+export function exactAmount(coin: {
+  readonly denom: string;
+  readonly amount: bigint | string;
+}): string {
+  return displayFromAmount(
+    { denom: coin.denom, amount: BigInt(coin.amount) },
+    chain().denominations,
+  );
+}
+
+export function amounts(coins: readonly Parameters<typeof exactAmount>[0][]): string {
+  return coins.length === 0 ? "None" : coins.map(exactAmount).join(", ");
+}
+
+/** A name that someone else chose, on one line. */
+export function named(text: string, fallback: string): string {
+  const shown = plain(text).trim();
+  return shown === "" ? fallback : shown;
+}
+
+/** An amount of the chain's token, cut to four decimals if it is at least 1. */
+export function tokens(amount: bigint | string): string {
+  const exact = exactAmount({ denom: denom(), amount });
+  return exact.startsWith("0.") ? exact : exact.replace(/(\.\d{4})\d+/, "$1");
+}
+
+export function share(part: bigint, whole: bigint): number {
+  return whole === 0n ? 0 : Number((part * 1_000_000n) / whole) / 1_000_000;
+}
+
+export function percent(value: number): string {
+  return `${Number((value * 100).toFixed(1))}%`;
+}
+
+export function duration(seconds: number): string {
+  if (seconds < 120) return `${Math.max(0, Math.round(seconds))} s`;
+  if (seconds < 7_200) return `${Math.round(seconds / 60)} min`;
+  return seconds < 172_800
+    ? `${Math.round(seconds / 3_600)} h`
+    : `${Math.round(seconds / 86_400)} days`;
+}
+
+export function dateTime(ms: number): string {
+  return new Date(ms).toLocaleString(undefined, { dateStyle: "medium", timeStyle: "medium" });
+}
+
+export function short(text: string): string {
+  return text.length <= 20 ? text : `${text.slice(0, 10)}…${text.slice(-6)}`;
+}

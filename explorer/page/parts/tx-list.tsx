@@ -1,0 +1,64 @@
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import type { Described } from "../chain/describe.ts";
+import { txHeight } from "../chain/head.ts";
+import { searchTxs, type TxRow } from "../chain/search-txs.ts";
+import { counted } from "../format.ts";
+import { Badge, Pager, Table, type Column } from "./layout.tsx";
+import { BlockLink, TxLink, Words } from "./links.tsx";
+import { Await, useLoad } from "./load.tsx";
+
+type Row = TxRow & Described;
+
+const wordsMax = 240;
+const columns: readonly Column<Row>[] = [
+  { name: "Hash", cell: ({ hash }) => <TxLink hash={hash} /> },
+  { name: "What it does", look: "wide", cell: (row) => <Summary row={row} /> },
+  { name: "Block", look: "number extra", cell: ({ height }) => <BlockLink height={height} /> },
+];
+
+/** The transactions that match a query, the newest first. With `first`, only so many. */
+export function TxList(props: { query: string; empty: string; first?: number }): VNode {
+  const { query, first } = props;
+  const [page, setPage] = useState(1);
+  const size = first ?? 20;
+  const loaded = useLoad(
+    async () => {
+      const { rows, total } = await searchTxs(query, { page, size });
+      if (rows.length === 0) return { total, rows: [] };
+      const { describeTx } = await import("../chain/describe.ts");
+      return { total, rows: rows.map((row) => ({ ...row, ...describeTx(row) })) };
+    },
+    first === undefined
+      ? { key: `${page} ${query}`, version: page === 1 && txHeight.value }
+      : { version: txHeight.value },
+  );
+  return (
+    <Await of={loaded}>
+      {({ rows, total }) => (
+        <>
+          <Table rows={rows} columns={columns} keyOf={({ hash }) => hash} empty={props.empty} />
+          {first === undefined && (
+            <Pager
+              back={page > 1 && (() => setPage(page - 1))}
+              next={page * size < total && (() => setPage(page + 1))}
+            >
+              Page {page} of {counted(total, "transaction")}
+            </Pager>
+          )}
+        </>
+      )}
+    </Await>
+  );
+}
+
+function Summary({ row: { messages, isFailed } }: { row: Row }): VNode {
+  const words = messages[0]?.words ?? "Has no message";
+  return (
+    <>
+      {isFailed && <Badge tone="bad">Failed</Badge>}{" "}
+      <Words text={words.length > wordsMax ? `${words.slice(0, wordsMax)}…` : words} />
+      {messages.length > 1 && <span class="muted"> and {messages.length - 1} more</span>}
+    </>
+  );
+}

@@ -1,0 +1,71 @@
+/** What the server says of itself, this browser's storage, and requests to the node's own routes. */
+import { signal } from "@preact/signals";
+import type { Site } from "@pyralog/explorer/api";
+
+export const site = signal<Site>({});
+/** False after a poll has failed, until one succeeds. */
+export const isConnected = signal(true);
+
+export async function fetchJson<Value>(path: string, init: RequestInit = {}): Promise<Value> {
+  return (await request(path, { signal: AbortSignal.timeout(15_000), ...init })).json();
+}
+
+export class HttpError extends Error {
+  status = 0;
+}
+
+export async function request(path: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(path, init).catch(() => {
+    throw new Error("The node does not answer.");
+  });
+  if (response.ok) return response;
+  const { status } = response;
+  const body = await response.json().catch(() => ({}));
+  const message = body.message ?? body.error?.message ?? `The node answers with status ${status}.`;
+  throw Object.assign(new HttpError(message), { status });
+}
+
+export function post(body: unknown, headers: Record<string, string> = {}): RequestInit {
+  const all = { "content-type": "application/json", ...headers };
+  return { method: "POST", headers: all, body: JSON.stringify(body) };
+}
+
+export function stored(key: string): string | undefined {
+  try {
+    return localStorage.getItem(`pyralog.${key}`) ?? undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+export function store(key: string, value: string | undefined): void {
+  try {
+    if (value === undefined) localStorage.removeItem(`pyralog.${key}`);
+    else localStorage.setItem(`pyralog.${key}`, value);
+  } catch {
+    // Storage is blocked: the value lasts until the page is closed.
+  }
+}
+
+export function sleep(ms: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, ms));
+}
+
+/** Wallets reject with plain objects. */
+export function messageOf(error: unknown): string {
+  const hasMessage = typeof error === "object" && error !== null && "message" in error;
+  return String(hasMessage ? error.message : error);
+}
+
+/** Runs `step` about once a second while the page is visible, and keeps `isConnected`. */
+export async function poll(step: () => Promise<void>): Promise<never> {
+  for (let isFirst = true; ; isFirst = false) {
+    if (isFirst || !document.hidden) {
+      isConnected.value = await step().then(
+        () => true,
+        () => false,
+      );
+    }
+    await sleep(1_000);
+  }
+}

@@ -1,0 +1,259 @@
+/** One proposal: its text, its tally against the rules, what it would change, and the vote. */
+import { govWires } from "@pyralog/governance/gov";
+import {
+  fetchDelegations,
+  fetchProposal,
+  fetchTally,
+  fetchVotingRules,
+  queryApp,
+  tryProposal,
+} from "@pyralog/wallet-cli/client";
+import { plain } from "@pyralog/wallet-cli/render";
+import type { VNode } from "preact";
+import { rpc, slowHeight, txHeight } from "../chain/head.ts";
+import { bondedStake } from "../chain/validators.ts";
+import { amounts, counted, dateTime, named, percent, share, tokens } from "../format.ts";
+import { Ago, Badge, Bar, Card, Empty, Facts, Table, Title, type Tone } from "../parts/layout.tsx";
+import { AccountLink, Words } from "../parts/links.tsx";
+import { Await, Problem, useLoad } from "../parts/load.tsx";
+import { Messages } from "../parts/messages.tsx";
+import { href } from "../route.ts";
+import { ask, voteNames, wallet } from "../wallet/state.ts";
+
+interface Standing {
+  readonly proposal: govWires.Proposal;
+  readonly tally: govWires.TallyMessage;
+  readonly rules: govWires.Params;
+}
+
+const { deposit, voting, passed, rejected, failed } = govWires.proposalStatus;
+const statuses = new Map<number, readonly [string, Tone]>([
+  [deposit, ["Needs deposit", "warn"]],
+  [voting, ["Voting", "info"]],
+  [passed, ["Passed", "good"]],
+  [rejected, ["Rejected", "bad"]],
+  [failed, ["Failed", "bad"]],
+]);
+const changesMax = 50;
+
+export function Status({ proposal }: { proposal: govWires.Proposal }): VNode {
+  const [name, tone] = statuses.get(proposal.status) ?? ["Unknown", "plain"];
+  return <Badge tone={tone}>{name}</Badge>;
+}
+
+export function endMsOf({ votingEndTime, depositEndTime }: govWires.Proposal): number {
+  return Number((votingEndTime ?? depositEndTime).seconds) * 1_000;
+}
+
+export function Proposal({ id }: { id: bigint }): VNode {
+  const loaded = useLoad(
+    async (): Promise<Standing> => {
+      const [proposal, tally, rules] = await Promise.all([
+        fetchProposal(rpc(), id),
+        fetchTally(rpc(), id),
+        fetchVotingRules(rpc()),
+      ]);
+      return { proposal, tally, rules };
+    },
+    { version: `${slowHeight.value} ${txHeight.value}` },
+  );
+  const proposal = loaded.value?.proposal;
+  return (
+    <>
+      <Title text={named(proposal?.title ?? "", "Proposal")} about={`Proposal ${id}`}>
+        {proposal && <Status proposal={proposal} />}
+      </Title>
+      <Await of={loaded}>
+        {(standing) => (
+          <>
+            <div class="pair">
+              <Summary {...standing} />
+              <Tally {...standing} />
+            </div>
+            <Changes proposal={standing.proposal} />
+          </>
+        )}
+      </Await>
+    </>
+  );
+}
+
+function Summary({ proposal, rules }: Standing): VNode {
+  const needed = amounts(proposal.expedited ? rules.expeditedMinDeposit : rules.minDeposit);
+  const paid = amounts(proposal.totalDeposit);
+  return (
+    <Card title="Summary">
+      <p class="text note">{proposal.summary}</p>
+      <Facts
+        of={{
+          Proposer: <AccountLink address={proposal.proposer} />,
+          Deposit:
+            proposal.status === deposit ? `${paid} of the ${needed} that start the vote` : paid,
+          End: (
+            <>
+              {dateTime(endMsOf(proposal))} (<Ago ms={endMsOf(proposal)} />)
+            </>
+          ),
+          Expedited: proposal.expedited ? "Yes" : undefined,
+          Metadata: plain(proposal.metadata),
+          Failure: proposal.failedReason,
+        }}
+      />
+    </Card>
+  );
+}
+
+function Tally({ proposal, tally, rules }: Standing): VNode {
+  const [yes, no] = [BigInt(tally.yesCount), BigInt(tally.noCount)];
+  const [abstain, veto] = [BigInt(tally.abstainCount), BigInt(tally.noWithVetoCount)];
+  const total = yes + no + abstain + veto;
+  const [turnout, quorum] = [share(total, bondedStake()), Number(rules.quorum)];
+  const support = share(yes, total - abstain);
+  const threshold = Number(proposal.expedited ? rules.expeditedThreshold : rules.threshold);
+  const [vetoed, vetoMax] = [share(veto, total), Number(rules.vetoThreshold)];
+  return (
+    <Card title="Tally">
+      <Rule
+        name="Turnout"
+        value={turnout}
+        mark={quorum}
+        rule="quorum"
+        tone={turnout >= quorum ? "good" : "warn"}
+      />
+      <Rule
+        name="Yes"
+        value={support}
+        mark={threshold}
+        rule="threshold"
+        tone={support > threshold ? "good" : "warn"}
+      />
+      <Rule name="Veto" value={vetoed} mark={vetoMax} rule="rejected above" tone="bad" />
+      <Facts
+        of={{ Yes: tokens(yes), No: tokens(no), Abstain: tokens(abstain), Veto: tokens(veto) }}
+      />
+      {proposal.status === voting && <Vote id={proposal.id} />}
+      {proposal.status > voting && (
+        <p class="muted small note">Turnout and limits are by today's stake and rules.</p>
+      )}
+    </Card>
+  );
+}
+
+function Rule(props: {
+  name: string;
+  value: number;
+  mark: number;
+  rule: string;
+  tone: Tone;
+}): VNode {
+  return (
+    <div class="rule">
+      <span>
+        {props.name} <strong>{percent(props.value)}</strong>
+      </span>
+      <span class="muted small">
+        {props.rule} {percent(props.mark)}
+      </span>
+      <Bar value={props.value} mark={props.mark} tone={props.tone} />
+    </div>
+  );
+}
+
+function Vote({ id }: { id: bigint }): VNode {
+  const voter = wallet.value?.address ?? "";
+  const { value: own } = useLoad(
+    async () => {
+      if (voter === "") return undefined;
+      const query = { path: "/cosmos.gov.v1.Query/Vote", method: govWires.queryWires.Vote };
+      // The query is refused for an account that has not voted.
+      const cast = await queryApp(rpc(), { ...query, request: { proposalId: id, voter } }).catch(
+        () => undefined,
+      );
+      const names = cast?.vote.options.map(({ option }) => voteNames.get(option));
+      return {
+        voted: names?.join(", "),
+        hasStake: (await fetchDelegations(rpc(), voter)).length > 0,
+      };
+    },
+    { key: voter, version: txHeight.value },
+  );
+  return (
+    <div class="note">
+      <div class="votes" role="group" aria-label="Vote">
+        {[...voteNames].map(([option, name]) => (
+          <button
+            key={name}
+            class={option === 1 ? "primary" : ""}
+            onClick={() => ask({ kind: "vote", id, option })}
+          >
+            Vote {name}
+          </button>
+        ))}
+      </div>
+      {own?.voted !== undefined && (
+        <p class="small">You voted {own.voted}. You can change your vote until the end.</p>
+      )}
+      {own?.hasStake === false && (
+        <p class="muted small">
+          A vote counts by its stake, and you have none.{" "}
+          <a href={href("validators")}>Delegate first</a>
+        </p>
+      )}
+    </div>
+  );
+}
+
+function Changes({ proposal }: { proposal: govWires.Proposal }): VNode {
+  const isOpen = proposal.status <= voting;
+  const loaded = useLoad(
+    async () => {
+      const { say, describeChange } = await import("../chain/describe.ts");
+      const isTried = isOpen && proposal.messages.length > 0;
+      const tried = isTried
+        ? await tryProposal(rpc(), { proposalId: proposal.id, messages: [] })
+        : undefined;
+      const rows = tried?.changes
+        .slice(0, changesMax)
+        .map((change, at) => ({ ...describeChange(change), at }));
+      return { messages: proposal.messages.map(say), tried, rows: rows ?? [] };
+    },
+    { version: isOpen },
+  );
+  return (
+    <Card title={isOpen ? "What it would change" : "What it proposed"}>
+      <Await of={loaded}>
+        {({ messages, tried, rows }) => (
+          <>
+            {messages.length === 0 ? (
+              <Empty>It is a text proposal: the chain executes nothing.</Empty>
+            ) : (
+              <Messages messages={messages} />
+            )}
+            {tried !== undefined && tried.failedReason !== "" && (
+              <Problem
+                text={`Executed now, it would fail and change nothing: ${tried.failedReason}`}
+              />
+            )}
+            {tried?.failedReason === "" && (
+              <div class="stacked">
+                <p class="muted note">
+                  Executed now, it would change {counted(tried.changes.length, "value")}.
+                </p>
+                <Table
+                  rows={rows}
+                  keyOf={({ at }) => String(at)}
+                  empty=""
+                  columns={[
+                    { name: "State", cell: ({ what }) => <Words text={what} /> },
+                    { name: "Before", look: "half", cell: ({ before }) => <code>{before}</code> },
+                    { name: "After", look: "half", cell: ({ after }) => <code>{after}</code> },
+                  ]}
+                />
+              </div>
+            )}
+          </>
+        )}
+      </Await>
+    </Card>
+  );
+}

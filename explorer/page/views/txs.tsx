@@ -1,0 +1,92 @@
+import { findTx, type FoundTx } from "@pyralog/wallet-cli/client";
+import type { VNode } from "preact";
+import { describeTx } from "../chain/describe.ts";
+import { rpc, txHeight } from "../chain/head.ts";
+import { count } from "../format.ts";
+import { Badge, Card, Empty, Facts, Title } from "../parts/layout.tsx";
+import { AccountLink, BlockLink } from "../parts/links.tsx";
+import { Await, useLoad } from "../parts/load.tsx";
+import { Messages } from "../parts/messages.tsx";
+import { TxList } from "../parts/tx-list.tsx";
+import { Timeline } from "./timeline.tsx";
+
+const timelinesMax = 5;
+
+export function View({ argument }: { argument: string }): VNode {
+  if (argument !== "") return <Transaction hash={argument} />;
+  return (
+    <>
+      <Title text="Transactions" about="The newest first." />
+      <Card>
+        <TxList query="tx.height>=1" empty="No transactions yet." />
+      </Card>
+    </>
+  );
+}
+
+function Transaction({ hash }: { hash: string }): VNode {
+  const loaded = useLoad(
+    async () => (/^[\da-f]{64}$/i.test(hash) ? ((await findTx(rpc(), hash)) ?? null) : null),
+    { version: txHeight.value },
+  );
+  const missing = (
+    <Card>
+      <Empty>No block holds this transaction. If it was just sent, it will appear here.</Empty>
+    </Card>
+  );
+  return (
+    <>
+      <Title text="Transaction" about={<code>{hash}</code>} />
+      <Await of={loaded}>{(found) => (found === null ? missing : <Found found={found} />)}</Await>
+    </>
+  );
+}
+
+function Found({ found }: { found: FoundTx }): VNode {
+  const { messages, memo, fee, ethereumHash } = describeTx(found);
+  const values = (type: string, name: string): readonly string[] =>
+    found.events
+      .filter((event) => event.type === type)
+      .flatMap(({ attributes }) => attributes.filter(({ key }) => key === name))
+      .map(({ value }) => value);
+  const [sender] = [...values("message", "sender"), ...values("tx", "fee_payer")];
+  const ids = new Set([...values("across_submit", "id"), ...values("across_answer", "id")]);
+  const isFailed = found.code !== 0;
+  const status = (
+    <Badge tone={isFailed ? "bad" : "good"}>{isFailed ? "Failed" : "Succeeded"}</Badge>
+  );
+  const gas = `${count(found.gasUsed)} of ${count(found.gasWanted)}`;
+  return (
+    <>
+      <Card title="What it does" aside={status}>
+        <Messages messages={messages} />
+      </Card>
+      {[...ids].slice(0, timelinesMax).map((id) => (
+        <Timeline key={id} id={BigInt(id)} />
+      ))}
+      <Card title="Details">
+        <Facts
+          of={{
+            Error: isFailed ? found.log : undefined,
+            From: sender === undefined ? undefined : <AccountLink address={sender} />,
+            Block: <BlockLink height={found.height} />,
+            Memo: memo === "" ? undefined : <bdi class="text">{memo}</bdi>,
+            Fee: fee,
+            Gas: ethereumHash === undefined ? gas : undefined,
+            "Ethereum hash": ethereumHash === undefined ? undefined : <code>{ethereumHash}</code>,
+          }}
+        />
+        <details class="note">
+          <summary>Events ({found.events.length})</summary>
+          <pre>{found.events.map(eventText).join("\n")}</pre>
+        </details>
+      </Card>
+    </>
+  );
+}
+
+function eventText({ type, attributes }: FoundTx["events"][number]): string {
+  return [type, ...attributes.map(({ key, value }) => `  ${key}: ${JSON.stringify(value)}`)].join(
+    "\n",
+  );
+}

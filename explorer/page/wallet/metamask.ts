@@ -1,0 +1,103 @@
+/** An EIP-1193 wallet. It stakes and votes through the chain's native contracts. */
+import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
+import { message, uint64 } from "@pyralog/chain/codec";
+import { keccak256 } from "@pyralog/chain/crypto";
+import { queryApp } from "@pyralog/wallet-cli/client";
+import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { parseAddress } from "../chain/address.ts";
+import { chain, denom, rpc } from "../chain/head.ts";
+import { searchTxs } from "../chain/search-txs.ts";
+import { awaitTx } from "./cosmos.ts";
+import { endpointOf } from "./endpoint.ts";
+import { wallet, type Action, type Prepared, type Wallet } from "./state.ts";
+
+interface Provider {
+  request<Value = string>(call: { method: string; params?: readonly unknown[] }): Promise<Value>;
+  on?(event: string, listener: () => void): void;
+}
+
+declare global {
+  var ethereum: Provider | undefined;
+}
+
+const [staking, voting] = [0x800n, 0x805n];
+const paramsQuery = {
+  request: message("pyralog.evm.v1.ParamsRequest", {}),
+  response: message("pyralog.evm.v1.ParamsResponse", { chainId: uint64(1) }),
+};
+
+function provider(): Provider {
+  if (globalThis.ethereum !== undefined) return globalThis.ethereum;
+  throw new Error("MetaMask is not installed in this browser. Install it, and reload the page.");
+}
+
+async function fetchChainId(): Promise<string> {
+  const query = { path: "/pyralog.evm.v1.Query/Params", method: paramsQuery, request: {} };
+  return `0x${(await queryApp(rpc(), query)).chainId.toString(16)}`;
+}
+
+export async function addToMetaMask(): Promise<void> {
+  const extension = provider();
+  const symbol = (chain().denominations[0]?.display ?? denom()).toUpperCase();
+  const network = {
+    chainId: await fetchChainId(),
+    chainName: `Pyralog ${chain().chainId}`,
+    rpcUrls: [endpointOf("ethereum")],
+    nativeCurrency: { name: symbol, symbol, decimals: 18 },
+  };
+  await extension.request({ method: "wallet_addEthereumChain", params: [network] });
+}
+
+export async function connectMetaMask(): Promise<Wallet> {
+  const [from] = await provider().request<readonly string[]>({ method: "eth_requestAccounts" });
+  if (from === undefined) throw new Error("MetaMask has shared no account.");
+  const connected: Wallet = {
+    name: "MetaMask",
+    address: bech32FromAddress(parseAddress(from), chain().prefix),
+    prepare: (action) => prepare(action, from),
+  };
+  await switchChain(await fetchChainId());
+  provider().on?.("accountsChanged", () => {
+    if (wallet.value === connected) wallet.value = undefined;
+  });
+  return connected;
+}
+
+async function switchChain(chainId: string): Promise<void> {
+  if ((await provider().request({ method: "eth_chainId" })) === chainId) return;
+  await provider().request({ method: "wallet_switchEthereumChain", params: [{ chainId }] });
+}
+
+async function prepare(action: Action, from: string): Promise<Prepared> {
+  const chainId = await fetchChainId();
+  await switchChain(chainId);
+  const call = { from, ...callOf(action) };
+  const gas =
+    (BigInt(await provider().request({ method: "eth_estimateGas", params: [call] })) * 14n) / 10n;
+  const price = BigInt(await provider().request({ method: "eth_gasPrice" }));
+  const send = async (): Promise<string> => {
+    // With the chain id, the wallet refuses it if the visitor has switched networks meanwhile.
+    const params = [{ ...call, chainId, gas: `0x${gas.toString(16)}` }];
+    const hash = await provider().request({ method: "eth_sendTransaction", params });
+    const query = `ethereum_tx.hash='${hash.toLowerCase()}'`;
+    return awaitTx(async () => (await searchTxs(query, { page: 1, size: 1 })).rows[0]?.hash);
+  };
+  return { fee: gas * price, send };
+}
+
+function callOf(action: Action): { readonly to: string; readonly data: string } {
+  if (action.kind === "vote")
+    return encode(voting, ["vote(uint64,uint8)", action.id, BigInt(action.option)]);
+  const validator = BigInt(`0x${hexFromBytes(parseAddress(action.validator))}`);
+  if (action.kind === "claim") return encode(staking, ["withdrawRewards(address)", validator]);
+  return encode(staking, ["delegate(address,uint256)", validator, action.amount]);
+}
+
+function encode(
+  contract: bigint,
+  [signature, ...words]: [string, ...bigint[]],
+): { to: string; data: string } {
+  const selector = hexFromBytes(keccak256(bytesFromText(signature)).slice(0, 4));
+  const data = words.map((word) => word.toString(16).padStart(64, "0")).join("");
+  return { to: `0x${contract.toString(16).padStart(40, "0")}`, data: `0x${selector}${data}` };
+}
