@@ -6,6 +6,8 @@
  */
 export { ed25519Address, ethAddress, secp256k1Address } from "./address.ts";
 export { Bech32Error, bech32FromBytes, bytesFromBech32, type Bech32ErrorCode } from "./bech32.ts";
+export { blsPublicKeyBytes, blsSignatureBytes, type BlsKey, type BlsVerifier } from "./bls.ts";
+export { nativeBls } from "./native-bls.ts";
 export type { SignedMessage } from "./zip215.ts";
 export type { Crypto, SignedDigest } from "./crypto.ts";
 export { CryptoError, type CryptoErrorCode } from "./crypto-error.ts";
