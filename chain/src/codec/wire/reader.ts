@@ -113,6 +113,18 @@ export class Reader {
     return undefined;
   }
 
+  /** After seven bytes that all continue: values from 2^49 to 2^53, such as clock readings. */
+  #varintOfEight(): number | undefined {
+    const last = this.#position + 7;
+    let value = last < this.#end ? (this.#bytes[last] ?? 0) : 0;
+    if (value === 0 || value > 0x0f) return undefined;
+    for (let at = last - 1; at >= this.#position; at--) {
+      value = value * 128 + ((this.#bytes[at] ?? 0) & 0x7f);
+    }
+    this.#position = last + 1;
+    return value;
+  }
+
   #refuseOverlong(last: number, index: number): void {
     if (this.strict && last === 0 && index > 0) {
       throw codecError("VARINT_OVERLONG", { at: this.#position });
@@ -138,7 +150,7 @@ export class Reader {
 
   /** A uint64 whose values stay below 2^53, such as an index that counts up from zero. */
   safeUint64(): number {
-    const small = this.#varintSmall();
+    const small = this.#varintSmall() ?? this.#varintOfEight();
     if (small !== undefined) return small;
     const value = this.uint64();
     if (value > BigInt(Number.MAX_SAFE_INTEGER)) {

@@ -30,7 +30,8 @@ export class Writer {
     this.#reserve(10);
     let rest = value;
     while (rest >= 0x80) {
-      this.#bytes[this.#position++] = (rest % 128) | 0x80;
+      // `&` keeps the low bits of any safe integer, and is far quicker than `%` on a double.
+      this.#bytes[this.#position++] = (rest & 0x7f) | 0x80;
       rest = Math.floor(rest / 128);
     }
     this.#bytes[this.#position++] = rest;

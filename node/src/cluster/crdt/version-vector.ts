@@ -28,8 +28,9 @@ export function dominates(vector: VersionVector, other: VersionVector): boolean 
 }
 
 export function join(one: VersionVector, other: VersionVector): VersionVector {
+  if (dominates(one, other)) return one;
+  if (dominates(other, one)) return other;
   const newer = other.filter((dot) => !covers(one, dot));
-  if (newer.length === 0) return one;
   const kept = one.filter(({ actor }) => counterOf(newer, actor) === 0);
   return [...kept, ...newer].toSorted((left, right) => left.actor - right.actor);
 }

@@ -3,7 +3,7 @@ export const linkLimits = Object.freeze({
   tickMs: 100,
   /** Between two batches of a stream, so that a busy prefix fills them. */
   batchGapMs: 5,
-  /** The same for a passive copy, which only relays. */
+  /** The same for a passive copy, which only relays, and for batches without changes. */
   relayGapMs: 250,
   /** Batches that a subscriber has proposed and not yet applied. */
   batchesProposedMax: 64,

@@ -43,6 +43,7 @@ class Publisher {
   #stable = 0;
   #acknowledged = { atMs: Number.NEGATIVE_INFINITY, summary: "" };
   #probed: ((digests: readonly number[] | undefined) => void) | undefined;
+  #emptySentAtMs = Number.NEGATIVE_INFINITY;
   #isOver = false;
 
   constructor(parts: Parts, { stream, report, binding }: Subscription & { binding: Binding }) {
@@ -143,14 +144,30 @@ class Publisher {
       this.#binding.assertCurrent();
       if (log.trimmed !== trimmed) throw new ClusterError("REPLICA_SESSION_OLD");
     });
+    const isRelay = !isActiveActive(replica) && !replica.isServing;
+    if (!isRelay && this.#isHeldBack(batch)) {
+      await this.#parts.sleep(linkLimits.batchGapMs);
+      return [to, undefined];
+    }
     await this.#send(batch);
     if (!batch.isComplete) {
       await this.#parts.given.timers.pause();
       return [to, undefined];
     }
-    const isRelay = !isActiveActive(replica) && !replica.isServing;
     await this.#parts.sleep(isRelay ? linkLimits.relayGapMs : linkLimits.batchGapMs);
     return [to, batch.seen];
+  }
+
+  /**
+   * A batch without changes only says that the peer's own writes have passed through this log. It
+   * costs the peer a synced Raft entry, so such batches are sent as rarely as a relay's.
+   */
+  #isHeldBack({ transactions }: Batch): boolean {
+    const { monotonicMs } = this.#parts;
+    if (transactions.length > 0) return false;
+    if (monotonicMs - this.#emptySentAtMs < linkLimits.relayGapMs) return true;
+    this.#emptySentAtMs = monotonicMs;
+    return false;
   }
 
   async #repair(verified: number): Promise<number> {

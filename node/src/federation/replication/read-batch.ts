@@ -48,7 +48,7 @@ export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; read
     batch: { ...batchWire.empty(), transactions, cursor: to.position },
     to,
   });
-  let [bytes, count] = [0, 0];
+  let [bytes, count, unwanted] = [0, 0, 0];
   for (const version of log.after(Math.max(from.position, log.trimmed))) {
     const { main, sub } = version;
     if (sub === 0 && bytes >= replicaLimits.batchBytes)
@@ -59,24 +59,26 @@ export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; read
       if (open?.position === main) [open.actor, open.counter] = [0, 0];
       return cut({ position: main - 1, passed: sub });
     }
-    const change = changeFor(reading, version);
-    if (change !== undefined) bytes += add(transactions, change);
+    if (main !== unwanted && isDue(reading, version)) {
+      const change = log.read(version);
+      // The changes of one revision and prefix have one cause, so the first speaks for all.
+      if (hasChange(reading.peer, change)) unwanted = main;
+      else bytes += add(transactions, change);
+    }
     if (++count % keysPerStep === 0) yield;
   }
   const { batch, to } = cut({ position: log.position, passed: 0 });
   return { batch: { ...batch, seen: replica.seen, isComplete: true }, to };
 }
 
-/** Undefined for a change of another prefix, and for one that the peer has. */
-function changeFor(
-  { log, replica, from, peer }: Reading,
-  version: Version,
-): LoggedChange | undefined {
+/** False for a change of another prefix, and for one that an earlier batch had. */
+function isDue({ replica, from }: Reading, version: Version): boolean {
   const isPassed = version.main === from.position + 1 && version.sub < from.passed;
-  if (isPassed || !isInside(replica.range, version.history.key)) return undefined;
-  const change = log.read(version);
-  const isSeen = change.counter > 0 && covers(peer.seen, change);
-  return isSeen || change.source === peer.actor ? undefined : change;
+  return !isPassed && isInside(replica.range, version.history.key);
+}
+
+function hasChange(peer: About, change: LoggedChange): boolean {
+  return change.source === peer.actor || (change.counter > 0 && covers(peer.seen, change));
 }
 
 /** Returns the change's size. */
