@@ -10,7 +10,8 @@ const timeoutMs = 5000;
 /** Has the supervisor do it, and says what it did. */
 export async function orderNode(home: string, order: OrderFor): Promise<string> {
   const network = runningNetworkIn(home);
-  nodeIn(network, order.node);
+  // `c0n0.cometbft` names a program beside a node.
+  nodeIn(network, order.node.replace(/\..*/, ""));
   const done = await sendOrder(network.control, order);
   if (order.order !== "restart") return done;
   const jailed = await jailedOperator(network, order.node);

@@ -161,11 +161,13 @@ function nodesOf(session: Session): readonly NetworkNode[] {
 }
 
 function sayExit(exit: NodeExit, { json, home }: StartOptions): void {
-  const { name, code, signal } = exit;
+  const { name, code, signal, log } = exit;
   if (json) return event({ event: "exited", node: name, code, signal });
-  const how = signal === null ? `code ${code}: ${lastLogLine(logPath(join(home, name)))}` : signal;
+  const last = lastLogLine(log ?? logPath(join(home, name)));
+  const how = signal === null ? `code ${code}: ${last}` : signal;
+  const logs = log ?? `\`npx pyralog-testnet logs ${name}\``;
   say(
-    `\n${name} ended (${how}); see \`npx pyralog-testnet logs ${name}\`, ` +
+    `\n${name} ended (${how}); see ${logs}, ` +
       `and bring it back with \`npx pyralog-testnet restart ${name}\`.`,
   );
 }

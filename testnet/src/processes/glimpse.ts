@@ -1,11 +1,11 @@
 /** How far each node is on its way to the next block, and what is missing, in plain words. */
 import { statSync } from "node:fs";
-import { connect } from "node:net";
 import { createRpc, fetchRound, type Round } from "@pyralog/wallet-cli/client";
 import { logPath } from "./log-file.ts";
 import { observeNodes } from "./observe.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
 import { rpcUrl, type NodePlan } from "./plan.ts";
+import { isPortOpen } from "./ports.ts";
 
 export interface Glimpse {
   readonly name: string;
@@ -29,7 +29,7 @@ async function glimpseOf(node: NodePlan): Promise<Glimpse> {
   const rpc = rpcUrl(node);
   const logBytes = statSync(logPath(home), { throwIfNoEntry: false })?.size ?? 0;
   // A refused connection costs far less than a failed request, and starting nodes need the CPU.
-  const isListening = await isOpen(Number(new URL(rpc).port));
+  const isListening = await isPortOpen(Number(new URL(rpc).port));
   const [view] = isListening ? await observeNodes([{ name, rpc }], { timeoutMs }) : [];
   const height = view?.height !== undefined && (await isServed(node)) ? view.height : undefined;
   const round = height === undefined ? undefined : await roundOf(rpc);
@@ -37,18 +37,7 @@ async function glimpseOf(node: NodePlan): Promise<Glimpse> {
 }
 
 async function isServed(node: NodePlan): Promise<boolean> {
-  return (await isOpen(node.dataPort)) || outsideEtcdOf(node) !== undefined;
-}
-
-function isOpen(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const socket = connect(port, "127.0.0.1");
-    socket.once("connect", () => {
-      socket.destroy();
-      resolve(true);
-    });
-    socket.once("error", () => resolve(false));
-  });
+  return (await isPortOpen(node.dataPort)) || outsideEtcdOf(node) !== undefined;
 }
 
 async function roundOf(url: string): Promise<Round | undefined> {

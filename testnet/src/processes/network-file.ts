@@ -11,6 +11,8 @@ export interface NetworkNode {
   readonly home: string;
   /** Nothing while it does not run. */
   readonly pid: number | null;
+  /** The process ids of the programs that run beside it, such as `cometbft`. */
+  readonly programs?: Readonly<Record<string, number>>;
   readonly rpc: string;
   readonly p2p: number;
   readonly metrics: string;

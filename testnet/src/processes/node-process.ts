@@ -18,6 +18,8 @@ export interface NodeExit {
   readonly signal: string | null;
   /** We asked for it. */
   readonly expected: boolean;
+  /** The log of a program that runs beside a node. */
+  readonly log?: string;
 }
 
 export interface NodeProcessOptions {

@@ -1,5 +1,5 @@
 /** Looks for ports that nobody listens on. */
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { NetworkError } from "./network-error.ts";
 import { planNodes, portsOf, portsOfBlock, withSpareExplorerPort, type NodePlan } from "./plan.ts";
 
@@ -58,5 +58,16 @@ export function isPortFree(port: number): Promise<boolean> {
     server.listen({ port, host: "127.0.0.1", exclusive: true }, () => {
       server.close(() => resolve(true));
     });
+  });
+}
+
+export function isPortOpen(port: number): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect(port, "127.0.0.1");
+    socket.once("connect", () => {
+      socket.destroy();
+      resolve(true);
+    });
+    socket.once("error", () => resolve(false));
   });
 }

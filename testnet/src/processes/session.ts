@@ -24,6 +24,7 @@ import { createCluster } from "./new-cluster.ts";
 import { logPath } from "./log-file.ts";
 import type { NodeExit, NodeProcessOptions } from "./node-process.ts";
 import type { Around } from "./new-member.ts";
+import { companionsOf } from "./outside/companions.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
 import {
   ethereumUrl,
@@ -91,6 +92,8 @@ export class Session {
     this.#supervisor = new Supervisor({
       nodes: this.#nodes,
       faucet: options.faucet,
+      companionsOf,
+      spawned: () => void this.#saveIfItCan(),
       exited: (exit) => {
         if (this.#stopping) return;
         this.#saveIfItCan();
@@ -193,11 +196,12 @@ export class Session {
   }
 
   #clusters(): readonly NetworkCluster[] {
-    const pids = new Map(this.#supervisor.reports().map(({ name, pid }) => [name, pid]));
+    const reports = new Map(this.reports().map((report) => [report.name, report]));
     const fileNode = (node: NodeWithPeer): NetworkNode => ({
       name: node.name,
       home: node.home,
-      pid: pids.get(node.name) ?? null,
+      pid: reports.get(node.name)?.pid ?? null,
+      programs: reports.get(node.name)?.programs ?? {},
       rpc: hasChain(this.#network) ? rpcUrl(node) : "",
       p2p: node.p2pPort,
       metrics: metricsUrl(node),
@@ -237,12 +241,11 @@ export class Session {
   /** @throws NetworkError `NODE_FAILED` */
   #isOver(): boolean {
     const [failed] = this.#exits;
-    if (failed !== undefined) throw this.#failure(failed.name);
+    if (failed !== undefined) throw this.#failure(failed);
     return this.#stopping;
   }
 
-  #failure(name: string): NetworkError {
-    const log = this.#logOf(name);
+  #failure({ name, log = this.#logOf(name) }: NodeExit): NetworkError {
     return new NetworkError({
       code: "NODE_FAILED",
       message: `${name} ended before the network was ready: ${lastLogLine(log)} (see ${log})`,

@@ -7,22 +7,33 @@ import {
   type NodeProcessOptions,
   type NodeState,
 } from "./node-process.ts";
+import { OutsideProgram, type Companion } from "./outside/outside-program.ts";
 import { settingsOf, type NodeWithPeer } from "./plan.ts";
 
 export interface SupervisorOptions extends Pick<NodeProcessOptions, "faucet"> {
   readonly nodes: readonly NodeWithPeer[];
   readonly exited: (exit: NodeExit) => void;
+  /** The programs beside a node. `all` gives the nodes as they are when it is called. */
+  readonly companionsOf: (
+    node: NodeWithPeer,
+    all: () => readonly NodeWithPeer[],
+  ) => readonly Companion[];
+  /** A program beside a node has a new process id. */
+  readonly spawned: () => void;
 }
 
 export interface NodeReport {
   readonly name: string;
   readonly state: NodeState;
   readonly pid: number | undefined;
+  /** The process ids of the programs that run beside it, by name. */
+  readonly programs: Readonly<Record<string, number>>;
 }
 
 interface Supervised {
   readonly plan: NodeWithPeer;
   readonly process: NodeProcess;
+  readonly programs: readonly OutsideProgram[];
 }
 
 /** What is left of the two seconds is for the processes to be reaped. */
@@ -42,7 +53,10 @@ export class Supervisor {
   add(plan: NodeWithPeer): void {
     const { name, home } = plan;
     const process = new NodeProcess({ name, home, settings: {}, ...this.#handlers });
-    this.#nodes.set(name, { plan, process });
+    const programs = this.#handlers
+      .companionsOf(plan, () => this.#plans())
+      .map((companion) => new OutsideProgram({ ...companion, ...this.#handlers, node: plan }));
+    this.#nodes.set(name, { plan, process, programs });
   }
 
   startAll(): void {
@@ -50,31 +64,40 @@ export class Supervisor {
   }
 
   async stopAll(): Promise<void> {
-    await Promise.all([...this.#nodes.values()].map(({ process }) => process.stop(stopTimeoutMs)));
+    await Promise.all([...this.#nodes.values()].map(stop));
   }
 
   start(name: string): void {
-    const { plan, process } = this.#node(name);
+    const { plan, process, programs } = this.#node(name);
+    for (const program of programs) program.start();
     process.start({ settings: this.#settingsOf(plan) });
     this.#tellLinks(name);
   }
 
+  /** A node with its programs, or one program alone, as `c0n0.cometbft`. */
   async kill(name: string): Promise<void> {
-    await this.#node(name).process.kill();
+    const alone = this.#program(name);
+    if (alone !== undefined) return alone.stop(0);
+    const { process, programs } = this.#node(name);
+    await Promise.all([process.kill(), ...programs.map((program) => program.stop(0))]);
   }
 
   /** Stops it first where it runs. */
   async restart(name: string): Promise<void> {
-    await this.#node(name).process.stop(stopTimeoutMs);
+    const alone = this.#program(name);
+    if (alone !== undefined) return alone.stop(stopTimeoutMs).then(() => alone.start());
+    await stop(this.#node(name));
     this.start(name);
   }
 
   pause(name: string): void {
     this.#node(name).process.pause();
+    for (const program of this.#node(name).programs) program.signal("SIGSTOP");
   }
 
   resume(name: string): void {
     this.#node(name).process.resume();
+    for (const program of this.#node(name).programs) program.signal("SIGCONT");
   }
 
   /** Cuts the links between sides. */
@@ -97,11 +120,19 @@ export class Supervisor {
   }
 
   reports(): readonly NodeReport[] {
-    return [...this.#nodes.values()].map(({ process: { name, state, pid } }) => ({
+    return [...this.#nodes.values()].map(({ process: { name, state, pid }, programs }) => ({
       name,
       state,
       pid,
+      programs: Object.fromEntries(
+        programs.flatMap((one) => (one.pid === undefined ? [] : [[one.name, one.pid]])),
+      ),
     }));
+  }
+
+  #program(name: string): OutsideProgram | undefined {
+    const [node = "", program] = name.split(".");
+    return this.#nodes.get(node)?.programs.find((one) => one.name === program);
   }
 
   #node(name: string): Supervised {
@@ -131,4 +162,8 @@ export class Supervisor {
       process.tell({ links: this.#disturbances.conditionsOf(plan, plans) });
     }
   }
+}
+
+async function stop({ process, programs }: Supervised): Promise<void> {
+  await Promise.all([...programs, process].map((one) => one.stop(stopTimeoutMs)));
 }
