@@ -16,7 +16,7 @@ export const layers: readonly (readonly string[])[] = [
     "node/cluster/obelisk",
     "node/cluster/crdt",
   ],
-  ["chain/gossip", "chain/sync", "chain/state-sync"],
+  ["chain/gossip", "chain/sync", "chain/state-sync", "node/validator/engine"],
   ["chain/replica", "chain/execution", "node/storage", "node/cluster/mvcc"],
   ["chain/modules"],
   ["governance/bank", "circuits/wires", "circuits/key-wires", "circuits/rollup-wires"],

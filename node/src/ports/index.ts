@@ -14,6 +14,7 @@ import type { Discovered } from "./peer-network.ts";
  * - `CLOSED`: the port was used after it was closed.
  * - `LOCKED`: the table is open already, here or in another process.
  * - `ENGINE_MISSING`: the storage engine's binary for this machine is not installed.
+ * - `ENGINE_UNAVAILABLE`: the external consensus engine did not answer; the node keeps running.
  * - `PROOFS_UNCHECKED`: no verdict on proofs can be had: those who check them do not stay alive.
  * - `PROOF_KEY_MISSING`: the chain's proofs need a verification key that this version lacks.
  * - `LISTEN_FAILED`: the address cannot be listened on; most often another process has the port.
@@ -25,6 +26,7 @@ export type PortErrorCode =
   | "CLOSED"
   | "LOCKED"
   | "ENGINE_MISSING"
+  | "ENGINE_UNAVAILABLE"
   | "PROOFS_UNCHECKED"
   | "PROOF_KEY_MISSING"
   | "LISTEN_FAILED";

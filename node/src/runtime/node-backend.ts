@@ -1,4 +1,4 @@
-/** What the RPC reads and asks of a running node, over its stores and drivers. */
+/** The embedded engine as the RPC and the rest of the node use it, over its stores and drivers. */
 import type { Application } from "@pyralog/chain/abci";
 import { defined } from "@pyralog/chain/base";
 import type { RoundState } from "@pyralog/chain/consensus";
@@ -10,6 +10,7 @@ import {
   type Node,
   type NodeEvent,
 } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import type { Clock, ObservedWire, Timers, WirePeer } from "#ports";
 import type {
   NodeAccess,
@@ -22,7 +23,7 @@ import { answerFromThePast } from "#api/cosmos";
 import { ipFromAddress, peerInfoOf } from "./peer-info.ts";
 import { RoundEvents } from "./round-events.ts";
 
-export interface BackendParts {
+interface BackendParts {
   readonly node: Node;
   readonly application: Application;
   readonly genesisText: string;
@@ -33,11 +34,12 @@ export interface BackendParts {
   readonly timers: Timers;
 }
 
-export function createBackend(parts: BackendParts): RpcBackend {
+export function createBackend(parts: BackendParts): RpcBackend & ChainEngine {
   const { node, application } = parts;
   const { blockStore, stateStore, index, mempool } = node;
   const world = { clock: parts.clock, timers: takingTurns(parts.timers) };
-  return {
+  const backend: RpcBackend & ChainEngine = {
+    mempool: mempool.pool,
     blocks: {
       base: () => blockStore.base,
       // Only what is indexed too: whoever sees a height finds everything of it.
@@ -70,7 +72,7 @@ export function createBackend(parts: BackendParts): RpcBackend {
     application: {
       info: () => application.info(),
       query: async (request) => {
-        const past = await answerFromThePast(node, request);
+        const past = await answerFromThePast(backend, request);
         if (past !== undefined) return past;
         // Not with the others that arrived in the same turn of the loop.
         await world.timers.pause();
@@ -80,6 +82,7 @@ export function createBackend(parts: BackendParts): RpcBackend {
     },
     node: nodeAccess(parts),
   };
+  return backend;
 }
 
 function nodeAccess(parts: BackendParts): NodeAccess {

@@ -1,14 +1,13 @@
 /** Opens the port for wallets and tools made for Ethereum, over what the chain's RPC asks too. */
-import type { Mempool } from "@pyralog/chain/mempool";
 import { isEthereumUntouched, type Config } from "#config";
-import { createEthereumServer, createEthereumView, type ViewBackend } from "#api/ethereum";
+import { createEthereumServer, createEthereumView } from "#api/ethereum";
 import type { Clock, Log, Metrics, Timers } from "#ports";
 import type { ClientMemory, RpcServer } from "#api/http";
+import type { ChainEngine } from "#validator/engine";
 
 export interface EthereumParts {
   readonly config: Config;
-  readonly backend: ViewBackend;
-  readonly mempool: Mempool;
+  readonly engine: ChainEngine;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly log: Log;
@@ -21,7 +20,7 @@ export async function openEthereum(parts: EthereumParts): Promise<RpcServer | un
   const { config, log } = parts;
   const { listen } = config.ethereum;
   if (listen === undefined) return undefined;
-  const view = createEthereumView(parts.backend, parts.mempool);
+  const view = createEthereumView(parts.engine, parts.engine.mempool);
   const settings = { ...config.ethereum, listen, section: "ethereum" };
   const server = createEthereumServer({ ...parts, settings, view });
   try {

@@ -2,7 +2,6 @@
  * `pyralogd start`: makes the real ports, hands them to the drivers, opens the RPC, and stops
  * cleanly when asked. Whatever ends a node for good ends the process, with one line that says why.
  */
-import { availableParallelism } from "node:os";
 import type { Crypto } from "@pyralog/chain/crypto";
 import { executionLimits } from "@pyralog/chain/execution";
 import { timeToRfc3339 } from "@pyralog/chain/types";
@@ -27,24 +26,18 @@ import {
 import {
   createLibp2pWire,
   createLog,
-  createProofChecker,
   LinkControl,
-  loadCrypto,
   openDisk,
   openTable,
   systemClock,
   systemTimers,
-  type Libp2pWireOptions,
-  type LogOptions,
-  type Logs,
 } from "#io";
-import type { Disk, Log, ObservedWire, Table } from "#ports";
-import { createMetrics, type MetricsRegistry } from "./metrics/metrics.ts";
-import { createMetricsServer } from "./metrics/metrics-server.ts";
-import { createRpcServer, type NodeInfo } from "#api/comet";
-import { ClientMemory } from "#api/http";
+import type { Log, ObservedWire } from "#ports";
+import { openBasics, type Closing, type OuterWorld, type Run } from "./chain-run.ts";
+import type { MetricsRegistry } from "./metrics/metrics.ts";
+import { createRpcServer, type NodeInfo, type RpcBackend } from "#api/comet";
 import { InDoubtCount } from "./metrics/in-doubt-count.ts";
-import { openEthereum } from "./open-ethereum.ts";
+import { openServices, type Served } from "./open-services.ts";
 import { chainSideOf, openExplorer } from "./explorer/open-explorer.ts";
 import { openCluster } from "./cluster/open-cluster.ts";
 import { runWithoutChain } from "./run-without-chain.ts";
@@ -54,12 +47,9 @@ import { runSigning } from "./failover/run-signing.ts";
 import { assertLimits } from "./limit-relations.ts";
 import { createLimits } from "./limits-table.ts";
 import { measuredWire } from "./metrics/measured-wire.ts";
-import { createBackend, type BackendParts } from "./node-backend.ts";
+import { createBackend } from "./node-backend.ts";
 import { logEvents } from "./log-events.ts";
-import { nodeInfoOf } from "./node-info.ts";
 import { encodeNodeInfo } from "./peer-info.ts";
-import { acceptParentControl } from "./parent-control.ts";
-import { openSequencer } from "./sequencer/open-sequencer.ts";
 import { recordMetrics } from "./metrics/record-metrics.ts";
 import { syncStateIfNew } from "./sync-state-if-new.ts";
 import { watchProgress } from "./watch-progress.ts";
@@ -70,16 +60,6 @@ export interface StartOptions {
   readonly flags: Readonly<Record<string, string>>;
   /** Made otherwise than from `#io`: by whoever must know when what is written or said. */
   readonly world?: OuterWorld;
-}
-
-/** How the ports are made over which a node writes and speaks. */
-interface OuterWorld {
-  readonly openDisk: (root: string) => Promise<Disk>;
-  readonly openTable: (path: string, options: { readonly log: Log }) => Promise<Table>;
-  readonly createWire: (options: Libp2pWireOptions) => Promise<ObservedWire>;
-  readonly walSegmentBytes?: number;
-  /** The file that the cluster's thread runs; it calls `runClusterThread`. */
-  readonly clusterEntry?: URL;
 }
 
 const outerWorld: OuterWorld = { openDisk, openTable, createWire: createLibp2pWire };
@@ -118,16 +98,6 @@ export async function start(options: StartOptions): Promise<void> {
     setTimeout(() => process.exit(1), stopMsMax).unref();
     throw explainStart(error, setup);
   }
-}
-
-interface Run {
-  readonly setup: NodeSetup;
-  readonly outer: OuterWorld;
-  readonly logs: Logs;
-  readonly logOptions: LogOptions;
-  readonly links: LinkControl;
-  readonly closing: Closing;
-  readonly failed: (error: unknown) => void;
 }
 
 /** What of the real world a node stands on, all of it open. */
@@ -187,39 +157,29 @@ async function run(parts: Run): Promise<void> {
   await node.start();
   closing.unshift(await runSigning({ node, failover, metrics }));
   const inDoubt = new InDoubtCount(metrics);
-  const served = { node, application, wire, info: inDoubt.shownIn(info), metrics, crypto };
-  const rpcPort = await openRpc(parts, served);
-  await startMetrics({ setup, metrics, log: logs.module("rpc"), closing });
+  const listeners = [`Listener(@${textFromTcpAddress(config.p2p.listen)})`];
+  const described = { info: inDoubt.shownIn(info), genesisText: setup.genesisText, listeners };
+  const engine = createBackend({ ...world, ...described, node, application, wire });
+  const rpcPort = await openServices(parts, {
+    engine,
+    crypto,
+    metrics,
+    listen: rpcOf(engine, parts),
+  });
   const explorer = await openExplorer(parts, chainSideOf({ node, failover, info, rpcPort }));
   const { chainId } = genesis;
   logs.module("node").write("info", "running", { chainId, rpcPort, nodeId: info.id });
   // The chain comes first: its next block does not wait for the data.
-  const chainSide = { failover, inDoubt, node, application, crypto, wire, explorer };
+  const chainSide = { failover, inDoubt, engine, crypto, wire, explorer };
   await openCluster({ ...parts, metrics }, chainSide);
 }
 
-async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<Opened> {
+async function openPorts(parts: Run): Promise<Opened> {
+  const { setup, outer, logs, links } = parts;
   const { config, genesis, nodeKey } = setup;
   const { chainId } = genesis;
-  const { crypto, missing } = await loadCrypto();
-  if (missing !== undefined) {
-    const facts = { missing, instead: crypto.name };
-    logs.module("node").write("warn", "no native build of a signature library", facts);
-  }
-  const { data } = config.paths;
-  const open = async (name: string): Promise<Table> => {
-    const table = await outer.openTable(`${data}/${name}`, { log: logs.module("node") });
-    closing.unshift(() => table.close());
-    return table;
-  };
-  const info = nodeInfoOf(setup, crypto.name);
-  const metrics = createMetrics({
-    namespace: config.instrumentation.namespace,
-    chainId,
-    droppedLogLines: () => logs.droppedLines(),
-  });
+  const { crypto, metrics, info, proofs, open } = await openBasics(parts);
   const isDev = info.other["dev"] === "true";
-  if (isDev) acceptParentControl(links);
   const createWire = (told: NodeInfo): Promise<ObservedWire> =>
     outer.createWire({
       secretKey: nodeKey.secretKey,
@@ -231,14 +191,9 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
       introduction: encodeNodeInfo(told),
       ...(isDev ? { control: links } : {}),
     });
-  const proofs = createProofChecker({
-    log: logs.module("node"),
-    childrenMax: Math.ceil(availableParallelism() / 2),
-  });
-  closing.unshift(() => Promise.resolve(proofs.close()));
   const ports = withWriteBehind({
     ...world,
-    disk: await outer.openDisk(data),
+    disk: await outer.openDisk(config.paths.data),
     chainTable: await open("chain.db"),
     applicationTable: await open("application.db"),
     indexTable: await open("index.db"),
@@ -250,55 +205,13 @@ async function openPorts({ setup, outer, logs, links, closing }: Run): Promise<O
   return { ports, crypto, metrics, info, createWire };
 }
 
-/** Answers with the port. */
-async function openRpc(
-  { setup, outer, logs, closing }: Run,
-  served: Pick<BackendParts, "node" | "application" | "wire" | "info"> & {
-    readonly metrics: MetricsRegistry;
-    readonly crypto: Crypto;
-  },
-): Promise<number> {
-  const { config, genesisText } = setup;
-  const listeners = [`Listener(@${textFromTcpAddress(config.p2p.listen)})`];
-  const backend = createBackend({ ...world, ...served, genesisText, listeners });
-  const { metrics } = served;
-  const log = logs.module("rpc");
-  const listener = { ...world, log, metrics, held: new ClientMemory() };
-  const rollup = { config, chainId: setup.genesis.chainId, log: logs.module("rollup") };
-  const sequencer = openSequencer({ ...world, ...served, ...rollup, openTable: outer.openTable });
-  closing.unshift(() => sequencer.stop());
-  const rpc = createRpcServer({
-    backend,
-    settings: config.rpc,
-    sequencer: sequencer.ask,
-    ...listener,
-  });
-  const port = await rpc.start();
-  closing.unshift(() => rpc.stop());
-  const { mempool } = served.node;
-  const ethereum = await openEthereum({
-    ...listener,
-    config,
-    backend,
-    mempool: mempool.pool,
-  });
-  if (ethereum !== undefined) closing.unshift(() => ethereum.stop());
-  return port;
-}
-
-type Closing = (() => Promise<void>)[];
-
-async function startMetrics(parts: {
-  readonly setup: NodeSetup;
-  readonly metrics: MetricsRegistry;
-  readonly log: Log;
-  readonly closing: Closing;
-}): Promise<void> {
-  const { prometheus, listen } = parts.setup.config.instrumentation;
-  if (!prometheus) return;
-  const server = createMetricsServer({ registry: parts.metrics, listen, log: parts.log });
-  await server.start();
-  parts.closing.unshift(() => server.stop());
+function rpcOf(backend: RpcBackend, { setup, closing }: Run): Served["listen"] {
+  return async (listener) => {
+    const rpc = createRpcServer({ ...listener, backend, settings: setup.config.rpc });
+    const port = await rpc.start();
+    closing.unshift(() => rpc.stop());
+    return port;
+  };
 }
 
 function timeoutsOf({ config }: NodeSetup): NodeOptions["timeouts"] {

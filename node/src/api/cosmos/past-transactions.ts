@@ -13,63 +13,64 @@ import {
 } from "@pyralog/chain/execution";
 import { parseQuery } from "@pyralog/chain/query";
 import { createHeight } from "@pyralog/chain/types";
-import type { Node } from "#validator/drivers";
-import type { IndexedTx } from "#validator/stores";
+import type { ChainAccess, IndexedTx } from "#validator/engine";
+
+type Past = Pick<ChainAccess, "blocks" | "index">;
 
 /** Nothing where the path is not one of the service's. */
 export async function answerFromThePast(
-  node: Node,
+  past: Past,
   request: QueryRequest,
 ): Promise<QueryResponse | undefined> {
   const question = readTxQuestion(request);
   if (question === undefined) return undefined;
   if (question.kind === "refused") return question.error;
-  const findings = await find(node, question.value);
-  return answerTxQuestion(request, { findings, latest: node.index.height });
+  const findings = await find(past, question.value);
+  return answerTxQuestion(request, { findings, latest: past.blocks.height() });
 }
 
-function find(node: Node, question: TxQuestion): Promise<TxFindings> {
+function find(past: Past, question: TxQuestion): Promise<TxFindings> {
   switch (question.kind) {
     case "tx":
-      return findTx(node, question);
+      return findTx(past, question);
     case "search":
-      return search(node, question);
+      return search(past, question);
     case "block":
-      return findBlock(node, question);
+      return findBlock(past, question);
   }
 }
 
 type Of<Kind extends TxQuestion["kind"]> = Extract<TxQuestion, { kind: Kind }>;
 
-async function findTx(node: Node, question: Of<"tx">): Promise<TxFindings> {
-  const indexed = node.index.tx(question.hash);
+async function findTx(past: Past, question: Of<"tx">): Promise<TxFindings> {
+  const indexed = await past.index.tx(question.hash);
   if (indexed === undefined) return { kind: "nothing", question };
-  return { kind: "tx", found: await foundTx(node, indexed) };
+  return { kind: "tx", found: await foundTx(past, indexed) };
 }
 
-async function search(node: Node, question: Of<"search">): Promise<TxFindings> {
+async function search(past: Past, question: Of<"search">): Promise<TxFindings> {
   const query = parseQuery(question.query);
   assert(query.kind === "ok", "a query that is none was refused with its question");
   const { order, page, limit } = question;
   const skip = (page - 1) * limit;
-  const hits = await node.index.searchTxs({ query: query.value, order, skip, limit });
+  const hits = await past.index.searchTxs({ query: query.value, order, skip, limit });
   const found: FoundTx[] = [];
-  for (const hit of hits.hits) found.push(await foundTx(node, hit));
+  for (const hit of hits.hits) found.push(await foundTx(past, hit));
   return { kind: "search", found, total: BigInt(hits.total) };
 }
 
-async function findBlock(node: Node, question: Of<"block">): Promise<TxFindings> {
+async function findBlock(past: Past, question: Of<"block">): Promise<TxFindings> {
   const { height, offset, limit } = question;
-  if (height < 1n || height > node.index.height) return { kind: "nothing", question };
+  if (height < 1n || height > past.blocks.height()) return { kind: "nothing", question };
   const at = createHeight(height);
-  const block = await node.blockStore.loadBlock(at);
-  const meta = await node.blockStore.loadMeta(at);
+  const block = await past.blocks.block(at);
+  const meta = await past.blocks.meta(at);
   if (block === undefined || meta === undefined) return { kind: "nothing", question };
   return { kind: "block", block, blockId: meta.blockId, offset, limit };
 }
 
-async function foundTx(node: Node, { tx, height, result }: IndexedTx): Promise<FoundTx> {
-  const meta = await node.blockStore.loadMeta(height);
+async function foundTx(past: Past, { tx, height, result }: IndexedTx): Promise<FoundTx> {
+  const meta = await past.blocks.meta(height);
   const { time } = defined(meta, "the block of an indexed transaction is stored").header;
   return { bytes: tx, height, time, result };
 }

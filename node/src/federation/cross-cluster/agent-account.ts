@@ -9,13 +9,13 @@ import {
 import type { Crypto } from "@pyralog/chain/crypto";
 import { gasPricesFromText, requiredFees, type Coins } from "@pyralog/chain/execution";
 import type { AgentKeys } from "#config";
-import type { Node } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import { signedTx, simulatedTx, type AgentTx } from "./agent-tx.ts";
 import type { AskApplication } from "./ask-application.ts";
 
 export interface AgentParts {
   readonly ask: AskApplication;
-  readonly mempool: Pick<Node["mempool"], "submit">;
+  readonly engine: Pick<ChainEngine, "mempool" | "pool">;
   readonly chainId: string;
   readonly crypto: Crypto;
 }
@@ -88,8 +88,8 @@ export class AgentAccount {
 
   async #submit(tx: AgentTx, agent: Agent): Promise<Result<Uint8Array, string>> {
     const signed = signedTx(tx, { ...this.#parts, ...agent });
-    const { hash, outcome } = await this.#parts.mempool.submit(signed);
-    if (outcome.kind === "refused") return refused(outcome.error.code);
+    const { hash, outcome } = await this.#parts.engine.pool.submit(signed);
+    if (outcome.kind === "refused") return refused(outcome.error.code ?? outcome.error.message);
     return outcome.value.code === 0 ? ok(hash) : refused(outcome.value.log);
   }
 }

@@ -7,7 +7,7 @@ import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
 import { acrossWires } from "@pyralog/chain/modules";
 import { membershipWires } from "@pyralog/governance/membership";
 import type { AgentKeys } from "#config";
-import type { Node } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import type { Log } from "#ports";
 import { AgentAccount, type Agent } from "./agent-account.ts";
 import { batchesOf, type DueAnswer } from "./answer-batches.ts";
@@ -16,9 +16,7 @@ import { askParams } from "./recall.ts";
 
 export interface SenderParts {
   readonly ask: AskApplication;
-  readonly mempool: Pick<Node["mempool"], "submit"> & {
-    readonly pool: Pick<Node["mempool"]["pool"], "has">;
-  };
+  readonly engine: Pick<ChainEngine, "mempool" | "pool">;
   /** The current keys and the retired ones: the registry says which account answers. */
   readonly keys: readonly AgentKeys[];
   readonly operator: string;
@@ -49,9 +47,9 @@ export class AnswerSender {
   }
 
   async #sendAll(answers: readonly DueAnswer[]): Promise<void> {
-    const { ask, mempool, log } = this.#parts;
+    const { ask, engine, log } = this.#parts;
     // A second copy of an answer would fail in its block, and its fee would not be refunded.
-    for (const [id, hash] of this.#pooled) if (!mempool.pool.has(hash)) this.#pooled.delete(id);
+    for (const [id, hash] of this.#pooled) if (!engine.mempool.has(hash)) this.#pooled.delete(id);
     const unsent = answers.filter(({ id }) => !this.#pooled.has(id));
     const agent = unsent.length === 0 ? undefined : await this.#agent();
     if (agent === undefined) return;

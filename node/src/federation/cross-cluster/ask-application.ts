@@ -1,9 +1,7 @@
-import type { Application } from "@pyralog/chain/abci";
 import { ok, refused, type Result } from "@pyralog/chain/base";
 import type { Message } from "@pyralog/chain/codec";
 import { createHeight } from "@pyralog/chain/types";
-import { runSliced } from "#validator/drivers";
-import type { Clock, Timers } from "#ports";
+import type { ChainEngine } from "#validator/engine";
 
 interface Asked<Request, Response> {
   readonly path: string;
@@ -16,15 +14,11 @@ export type AskApplication = <Request, Response>(
 ) => Promise<Result<Response, string>>;
 
 /** The node's own application, asked as clients ask it; it may refuse in its own words. */
-export function createAsking(parts: {
-  readonly application: Application;
-  readonly clock: Clock;
-  readonly timers: Timers;
-}): AskApplication {
+export function createAsking({ application }: Pick<ChainEngine, "application">): AskApplication {
   return async ({ path, wires, request }) => {
     const data = wires.request.encode(request);
-    const query = parts.application.query({ path, data, height: createHeight(0n), prove: false });
-    const { code, value, log } = await runSliced(query, parts);
+    const query = { path, data, height: createHeight(0n), prove: false };
+    const { code, value, log } = await application.query(query);
     return code === 0 ? ok(wires.response.decode(value)) : refused(log);
   };
 }

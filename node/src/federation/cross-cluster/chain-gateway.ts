@@ -4,9 +4,8 @@
  * the chain names the agent of this node, with its current key or a retired one.
  */
 import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
-import type { Application } from "@pyralog/chain/abci";
 import type { AgentKey, AgentKeys } from "#config";
-import type { Node } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import type { Gap, Recalled } from "./machine/gap.ts";
 import type { HeightsRead } from "./machine/participant.ts";
 import type { Clock, Log, Timers } from "#ports";
@@ -19,8 +18,7 @@ import { findOperator } from "./find-operator.ts";
 import { askParams, recall } from "./recall.ts";
 
 export interface ChainGatewayParts {
-  readonly node: Node;
-  readonly application: Application;
+  readonly engine: ChainEngine;
   readonly crypto: Crypto;
   readonly agentKey: AgentKey;
   /** The cluster's, if it is known; else the one that names the agent. */
@@ -53,7 +51,7 @@ export class ChainGateway {
 
   constructor(parts: ChainGatewayParts) {
     this.#parts = parts;
-    this.#ask = createAsking(parts);
+    this.#ask = createAsking(parts.engine);
     this.#news = new CrossClusterEvents(parts);
     this.#keys = [parts.agentKey, ...parts.agentKey.retired];
   }
@@ -70,12 +68,12 @@ export class ChainGateway {
   /** Returns the way to end it. */
   open(tell: (call: ChainCall) => void): () => void {
     let looked: bigint | undefined;
-    return this.#parts.node.events.subscribe((event) => {
-      if (event.kind !== "block") return;
+    return this.#parts.engine.node.subscribe((event) => {
+      if (event.kind !== "block-committed") return;
       this.#news.add(event);
       // Whoever is told of a height takes it for the newest.
       if (this.#isLongAgo(event.block.header.time)) return;
-      const { height } = event;
+      const { height } = event.block.header;
       this.#checkAhead(height);
       if (this.#operator !== "") return tell({ kind: "height", height });
       if (looked !== undefined && height - looked < heightsPerLook) return;
@@ -103,8 +101,8 @@ export class ChainGateway {
 
   /** A node that is a block behind its peers all the time is up to date, too. */
   #isLongAgo(time: bigint): boolean {
-    const { node, clock } = this.#parts;
-    return node.sync.catchingUp && clock.now() - time > longAgo;
+    const { engine, clock } = this.#parts;
+    return engine.node.syncing() && clock.now() - time > longAgo;
   }
 
   /** Data of another chain, or from after the exported height, would miss outcomes in silence. */
@@ -128,8 +126,8 @@ export class ChainGateway {
   }
 
   async #recall(gap: Gap): Promise<Recalled | undefined> {
-    const { node, log } = this.#parts;
-    const height = (): bigint => node.index.height;
+    const { engine, log } = this.#parts;
+    const height = (): bigint => engine.blocks.height();
     const recalled = await recall(gap, { ask: this.#ask, operator: this.#operator, height });
     if (recalled.kind === "ok") return recalled.value;
     const facts = { reason: recalled.error };
@@ -139,14 +137,14 @@ export class ChainGateway {
 
   async #look(tell: (call: ChainCall) => void): Promise<void> {
     if (this.#isLooking) return;
-    const { node, log, operator: configured } = this.#parts;
+    const { engine, log, operator: configured } = this.#parts;
     this.#isLooking = true;
     const found = await findOperator({
       ask: this.#ask,
       keys: this.#keys,
       configured,
       remembered: this.#status?.cluster,
-      validatorKey: node.publicKey.bytes,
+      validatorKey: engine.node.validatorKey().bytes,
     });
     this.#isLooking = false;
     if (found.kind === "refused") return this.#complain(found.error.naming);
@@ -156,12 +154,11 @@ export class ChainGateway {
       log.write("warn", "other clusters name this node's agent too: they are ignored", facts);
     }
     this.#operator = operator;
-    const { mempool } = node;
-    const sending = { ask: this.#ask, mempool, keys: this.#keys, operator };
+    const sending = { ask: this.#ask, keys: this.#keys, operator };
     this.#sender = new AnswerSender({ ...this.#parts, ...sending });
     log.write("info", "the cluster takes part in transactions across clusters", { operator });
     tell({ kind: "follow", cluster: bytesFromBech32(operator).bytes });
-    tell({ kind: "height", height: node.index.height });
+    tell({ kind: "height", height: engine.blocks.height() });
   }
 
   /** Says nothing of a cluster that has never taken part and is not asked to. */

@@ -1,13 +1,15 @@
 /** What the chain's heights said about transactions across clusters: the latest from memory. */
 import { readHeightNews, type HeightNews } from "@pyralog/chain/modules";
 import { createHeight, type ChainEvent, type TxResult } from "@pyralog/chain/types";
-import type { CommittedBlock, Node } from "#validator/drivers";
+import type { BlockCommitted, ChainEngine } from "#validator/engine";
 import type { HeightsRead } from "./machine/participant.ts";
-import type { Timers } from "#ports";
+import { PortError, type Timers } from "#ports";
 
 const heightsRemembered = 100;
 /** Of one answer: whoever is far behind asks again. */
 const heightsAtOnce = 500n;
+/** While an external engine does not answer. */
+const retryMs = 1000;
 
 interface Decided {
   readonly height: bigint;
@@ -19,32 +21,36 @@ interface Decided {
 }
 
 export class CrossClusterEvents {
-  readonly #node: Pick<Node, "blockStore" | "stateStore" | "index">;
+  readonly #engine: Pick<ChainEngine, "blocks" | "states">;
   readonly #timers: Timers;
   /** Of one height after the other; nothing for those that said nothing. */
   readonly #recent = new Map<bigint, HeightNews | undefined>();
 
   constructor(parts: {
-    readonly node: Pick<Node, "blockStore" | "stateStore" | "index">;
+    readonly engine: Pick<ChainEngine, "blocks" | "states">;
     readonly timers: Timers;
   }) {
-    this.#node = parts.node;
+    this.#engine = parts.engine;
     this.#timers = parts.timers;
   }
 
-  add({ height, block, response }: CommittedBlock): void {
+  add({ block, results: response }: BlockCommitted): void {
+    const { height } = block.header;
     this.#recent.set(height, newsOf({ height, txs: block.txs, response }));
-    this.#recent.delete(height - BigInt(heightsRemembered));
+    for (const oldest of this.#recent.keys()) {
+      if (this.#recent.size <= heightsRemembered) break;
+      this.#recent.delete(oldest);
+    }
   }
 
   async read(from: bigint): Promise<HeightsRead> {
-    const base: bigint = this.#node.blockStore.base;
+    const base: bigint = this.#engine.blocks.base();
     const start = from > base ? from : base;
     const news: HeightNews[] = [];
     let height = start;
-    for (; height < start + heightsAtOnce && height <= this.#node.index.height; height++) {
+    for (; height < start + heightsAtOnce && height <= this.#engine.blocks.height(); height++) {
       const known = this.#recent.has(height);
-      const found = known ? this.#recent.get(height) : await this.#load(height);
+      const found = known ? this.#recent.get(height) : await this.#loadWhenAvailable(height);
       // A height that cannot be loaded is reported as pruned, not asked for again and again.
       if (found === "gone" && height === start) return { base: start + 1n, through: start, news };
       if (found === "gone") break;
@@ -53,14 +59,25 @@ export class CrossClusterEvents {
     return { base, through: height - 1n, news };
   }
 
+  async #loadWhenAvailable(height: bigint): Promise<HeightNews | undefined | "gone"> {
+    for (;;) {
+      try {
+        return await this.#load(height);
+      } catch (error) {
+        if (!(error instanceof PortError) || error.code !== "ENGINE_UNAVAILABLE") throw error;
+      }
+      await new Promise<void>((resolve) => void this.#timers.after(retryMs, resolve));
+    }
+  }
+
   /** Consensus goes on between two old heights. */
   async #load(at: bigint): Promise<HeightNews | undefined | "gone"> {
     await this.#timers.pause();
     const height = createHeight(at);
-    const response = await this.#node.stateStore.loadResults(height);
+    const response = await this.#engine.states.results(height);
     if (response === undefined) return "gone";
     if (!saysAnything(response)) return undefined;
-    const block = await this.#node.blockStore.loadBlock(height);
+    const block = await this.#engine.blocks.block(height);
     return block === undefined ? "gone" : newsOf({ height, txs: block.txs, response });
   }
 }

@@ -1,11 +1,10 @@
 /** What a chain node runs beside the chain: its cluster, and the discovery of other nodes. */
-import type { Application } from "@pyralog/chain/abci";
 import type { Crypto } from "@pyralog/chain/crypto";
 import { isClusterUntouched, textFromTcpAddress, type NodeSetup } from "#config";
 import { endorseNode } from "#federation/discovery";
 import { systemClock, systemTimers, type LinkControl, type LogOptions, type Logs } from "#io";
 import { PortError, type ObservedWire } from "#ports";
-import type { Node } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import type { RunningFailover } from "../failover/failover.ts";
 import { federationOrderOf } from "../federation/federation-order.ts";
 import { startDiscovery } from "../federation/start-discovery.ts";
@@ -30,10 +29,9 @@ interface Run {
 interface ChainSide {
   readonly failover: RunningFailover | undefined;
   readonly inDoubt: InDoubtCount;
-  readonly node: Node;
-  readonly application: Application;
+  readonly engine: ChainEngine;
   readonly crypto: Crypto;
-  readonly wire: ObservedWire;
+  readonly wire: Pick<ObservedWire, "suggest">;
   readonly explorer: ClusterSource;
 }
 

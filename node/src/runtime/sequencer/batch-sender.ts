@@ -1,12 +1,14 @@
 /** Sends the sequencer's messages from the agent's account, and waits for their blocks. */
 import type { Any } from "@pyralog/chain/codec";
+import type { TxResult } from "@pyralog/chain/types";
 import type { AgentKeys } from "#config";
 import { AgentAccount, type AgentParts } from "#federation/cross-cluster";
-import type { Node } from "#validator/drivers";
+import { PortError } from "#ports";
+import type { ChainEngine } from "#validator/engine";
 import type { Submission } from "#validator/sequencer";
 
-export interface BatchSenderParts extends Omit<AgentParts, "mempool"> {
-  readonly node: Pick<Node, "mempool" | "index" | "events">;
+export interface BatchSenderParts extends AgentParts {
+  readonly engine: ChainEngine;
   readonly address: string;
   readonly key: AgentKeys["account"];
 }
@@ -17,22 +19,34 @@ const isUnfunded = /insufficient funds/;
 const isTransient = /^[A-Z_]+$|sequence mismatch|timeout height|out of gas/;
 
 export async function sendBatches(message: Any, parts: BatchSenderParts): Promise<Submission> {
-  const { node, address, key } = parts;
-  const account = new AgentAccount({ ...parts, mempool: node.mempool });
+  const { engine, address, key } = parts;
+  const account = new AgentAccount(parts);
   const agent = await account.find({ address, key });
   if (agent === undefined) return { kind: "unfunded", reason: `${address} has no account` };
-  const timeoutHeight = node.index.height + heightsMax;
+  const timeoutHeight = engine.blocks.height() + heightsMax;
   const tx = await account.price({ message, timeoutHeight }, agent);
   const sent = tx.kind === "ok" ? await account.submit(tx.value, agent) : tx;
   if (sent.kind === "refused") return failureOf(sent.error);
   // A block's event comes after the mempool's update and the index's.
   for (;;) {
-    await nextBlock(node);
-    const isWaiting = node.mempool.pool.has(sent.value) && node.index.height <= timeoutHeight;
-    const result = node.index.tx(sent.value)?.result;
+    await nextBlock(engine);
+    const isWaiting = engine.mempool.has(sent.value) && engine.blocks.height() <= timeoutHeight;
+    const result = await resultOf(sent.value, engine);
     if (result !== undefined)
       return result.code === 0 ? { kind: "included" } : failureOf(result.log);
     if (!isWaiting) return { kind: "lost", reason: "no block took the transaction" };
+  }
+}
+
+/** An external engine that does not answer now is asked again after its next block. */
+async function resultOf(hash: Uint8Array, engine: ChainEngine): Promise<TxResult | undefined> {
+  for (;;) {
+    try {
+      return (await engine.index.tx(hash))?.result;
+    } catch (error) {
+      if (!(error instanceof PortError) || error.code !== "ENGINE_UNAVAILABLE") throw error;
+    }
+    await nextBlock(engine);
   }
 }
 
@@ -41,10 +55,10 @@ function failureOf(reason: string): Submission {
   return { kind: isTransient.test(reason) ? "lost" : "refused", reason };
 }
 
-function nextBlock({ events }: BatchSenderParts["node"]): Promise<void> {
+function nextBlock({ node }: ChainEngine): Promise<void> {
   return new Promise((resolve) => {
-    const unsubscribe = events.subscribe(({ kind }) => {
-      if (kind !== "block") return;
+    const unsubscribe = node.subscribe(({ kind }) => {
+      if (kind !== "block-committed") return;
       unsubscribe();
       resolve();
     });

@@ -4,7 +4,6 @@
  */
 import { existsSync } from "node:fs";
 import { Worker } from "node:worker_threads";
-import type { Application } from "@pyralog/chain/abci";
 import { ok, refused } from "@pyralog/chain/base";
 import { authQueryWires } from "@pyralog/chain/codec";
 import { bech32FromBytes, type Crypto } from "@pyralog/chain/crypto";
@@ -14,7 +13,7 @@ import type { AskSequencer } from "#api/comet";
 import type { AgentKeys, Config } from "#config";
 import { createAsking } from "#federation/cross-cluster";
 import type { Clock, Log, Metrics, Table, Timers } from "#ports";
-import { runSliced, type Node } from "#validator/drivers";
+import type { ChainEngine } from "#validator/engine";
 import { sendBatches } from "./batch-sender.ts";
 import { Channel } from "./channel.ts";
 import type { MainSide, ThreadOrder, ThreadSide } from "./sides.ts";
@@ -23,8 +22,7 @@ import { PoolStore } from "./pool-store.ts";
 export interface SequencerParts {
   readonly config: Config;
   readonly chainId: string;
-  readonly node: Node;
-  readonly application: Application;
+  readonly engine: ChainEngine;
   readonly crypto: Crypto;
   readonly openTable: (path: string, options: { readonly log: Log }) => Promise<Table>;
   readonly clock: Clock;
@@ -57,12 +55,12 @@ export class SequencerHost {
   constructor(parts: SequencerParts, key: AgentKeys["account"]) {
     this.#parts = parts;
     this.#key = key;
-    this.#ask = createAsking(parts);
+    this.#ask = createAsking(parts.engine);
     this.#isUsed = existsSync(this.#path);
-    this.#unsubscribe = parts.node.events.subscribe((event) => {
-      if (event.kind !== "block") return;
+    this.#unsubscribe = parts.engine.node.subscribe((event) => {
+      if (event.kind !== "block-committed") return;
       const isOld = parts.clock.now() - event.block.header.time > blockAgeMax;
-      this.#isCurrent = !(isOld && parts.node.sync.catchingUp);
+      this.#isCurrent = !(isOld && parts.engine.node.syncing());
       // A thread that has ended is reported where it ends.
       if (this.#isCurrent) this.#block().catch(() => undefined);
     });
@@ -148,11 +146,11 @@ export class SequencerHost {
 
   #mainSide({ store, address }: { readonly store: PoolStore; readonly address: string }): MainSide {
     const parts = this.#parts;
-    const { application, log, metrics } = parts;
+    const { engine, log, metrics } = parts;
     return {
       async query(path, data) {
-        const query = application.query({ path, data, height: createHeight(0n), prove: false });
-        const answer = await runSliced(query, parts);
+        const query = { path, data, height: createHeight(0n), prove: false };
+        const answer = await engine.application.query(query);
         // A view would be cloned with all the memory behind it.
         return answer.code === 0 ? ok(new Uint8Array(answer.value)) : refused(answer.log);
       },

@@ -1,0 +1,73 @@
+/** What a chain node starts from, and opens first, whichever engine it runs on. */
+import { availableParallelism } from "node:os";
+import type { Crypto } from "@pyralog/chain/crypto";
+import type { NodeSetup } from "#config";
+import {
+  createProofChecker,
+  loadCrypto,
+  type Libp2pWireOptions,
+  type LinkControl,
+  type LogOptions,
+  type Logs,
+} from "#io";
+import type { Disk, Log, ObservedWire, ProofChecker, Table } from "#ports";
+import type { NodeInfo } from "#validator/engine";
+import { createMetrics, type MetricsRegistry } from "./metrics/metrics.ts";
+import { nodeInfoOf } from "./node-info.ts";
+import { acceptParentControl } from "./parent-control.ts";
+
+/** How the ports are made over which a node writes and speaks. */
+export interface OuterWorld {
+  readonly openDisk: (root: string) => Promise<Disk>;
+  readonly openTable: (path: string, options: { readonly log: Log }) => Promise<Table>;
+  readonly createWire: (options: Libp2pWireOptions) => Promise<ObservedWire>;
+  readonly walSegmentBytes?: number;
+  /** The file that the cluster's thread runs; it calls `runClusterThread`. */
+  readonly clusterEntry?: URL;
+}
+
+/** Closed from the front. */
+export type Closing = (() => Promise<void>)[];
+
+export interface Run {
+  readonly setup: NodeSetup;
+  readonly outer: OuterWorld;
+  readonly logs: Logs;
+  readonly logOptions: LogOptions;
+  readonly links: LinkControl;
+  readonly closing: Closing;
+  readonly failed: (error: unknown) => void;
+}
+
+interface Basics {
+  readonly crypto: Crypto;
+  readonly metrics: MetricsRegistry;
+  readonly info: NodeInfo;
+  readonly proofs: ProofChecker;
+  /** Opens a table of the data directory, to be closed with the node. */
+  readonly open: (name: string) => Promise<Table>;
+}
+
+export async function openBasics({ setup, outer, logs, links, closing }: Run): Promise<Basics> {
+  const { config, genesis } = setup;
+  const log = logs.module("node");
+  const { crypto, missing } = await loadCrypto();
+  if (missing !== undefined) {
+    log.write("warn", "no native build of a signature library", { missing, instead: crypto.name });
+  }
+  const open = async (name: string): Promise<Table> => {
+    const table = await outer.openTable(`${config.paths.data}/${name}`, { log });
+    closing.unshift(() => table.close());
+    return table;
+  };
+  const info = nodeInfoOf(setup, crypto.name);
+  const metrics = createMetrics({
+    namespace: config.instrumentation.namespace,
+    chainId: genesis.chainId,
+    droppedLogLines: () => logs.droppedLines(),
+  });
+  if (info.other["dev"] === "true") acceptParentControl(links);
+  const proofs = createProofChecker({ log, childrenMax: Math.ceil(availableParallelism() / 2) });
+  closing.unshift(() => Promise.resolve(proofs.close()));
+  return { crypto, metrics, info, proofs, open };
+}

@@ -1,0 +1,53 @@
+/** What a chain node serves on top of its engine, whichever that is. */
+import type { Crypto } from "@pyralog/chain/crypto";
+import type { AskSequencer } from "#api/comet";
+import { ClientMemory } from "#api/http";
+import { systemClock, systemTimers } from "#io";
+import type { Clock, Log, Timers } from "#ports";
+import type { ChainEngine } from "#validator/engine";
+import type { Run } from "./chain-run.ts";
+import type { MetricsRegistry } from "./metrics/metrics.ts";
+import { createMetricsServer } from "./metrics/metrics-server.ts";
+import { openEthereum } from "./open-ethereum.ts";
+import { openSequencer } from "./sequencer/open-sequencer.ts";
+
+/** What the listeners of one node share. */
+interface Listening {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly log: Log;
+  readonly metrics: MetricsRegistry;
+  readonly held: ClientMemory;
+}
+
+export interface Served {
+  readonly engine: ChainEngine;
+  readonly crypto: Crypto;
+  readonly metrics: MetricsRegistry;
+  /** Opens the engine's own listener, and resolves with the port of the chain's RPC. */
+  readonly listen: (parts: Listening & { readonly sequencer: AskSequencer }) => Promise<number>;
+}
+
+/** Resolves with the port of the chain's RPC. */
+export async function openServices(run: Run, served: Served): Promise<number> {
+  const { setup, outer, logs, closing } = run;
+  const { config, genesis } = setup;
+  const { engine, crypto, metrics } = served;
+  const world = { clock: systemClock, timers: systemTimers, metrics };
+  const log = logs.module("rpc");
+  const listener: Listening = { ...world, log, held: new ClientMemory() };
+  const rollup = { config, chainId: genesis.chainId, log: logs.module("rollup") };
+  const { openTable } = outer;
+  const sequencer = openSequencer({ ...world, ...rollup, engine, crypto, openTable });
+  closing.unshift(() => sequencer.stop());
+  const rpcPort = await served.listen({ ...listener, sequencer: sequencer.ask });
+  const ethereum = await openEthereum({ ...listener, config, engine });
+  if (ethereum !== undefined) closing.unshift(() => ethereum.stop());
+  const { prometheus, listen } = config.instrumentation;
+  if (prometheus) {
+    const server = createMetricsServer({ registry: metrics, listen, log });
+    await server.start();
+    closing.unshift(() => server.stop());
+  }
+  return rpcPort;
+}
