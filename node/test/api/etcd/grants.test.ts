@@ -10,6 +10,7 @@ import { grantMethods } from "../../../src/api/etcd/services/grants.ts";
 const aCaller: Caller = {
   commonName: undefined,
   requestBytes: 0,
+  setHeader: () => undefined,
   signal: new AbortController().signal,
   header: () => undefined,
 };

@@ -13,6 +13,7 @@ import { WatchStream } from "../../../src/api/etcd/watch-stream.ts";
 class Client implements StreamCall<etcd.WatchRequest, etcd.WatchResponse> {
   readonly commonName = undefined;
   readonly requestBytes = 0;
+  readonly setHeader = (): void => undefined;
   readonly #controller = new AbortController();
   readonly signal = this.#controller.signal;
   readonly #said: etcd.WatchRequest[] = [];

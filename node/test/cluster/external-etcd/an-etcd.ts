@@ -26,6 +26,7 @@ export class AnEtcd {
     const caller = {
       commonName: undefined,
       requestBytes: 0,
+      setHeader: () => undefined,
       signal: new AbortController().signal,
       header: () => undefined,
     };

@@ -152,7 +152,13 @@ export class Site {
 
   get #caller(): Caller {
     const { signal } = new AbortController();
-    return { commonName: this.user, requestBytes: 0, signal, header: () => undefined };
+    return {
+      commonName: this.user,
+      requestBytes: 0,
+      signal,
+      header: () => undefined,
+      setHeader: () => undefined,
+    };
   }
 
   #method<Request, Response>(
