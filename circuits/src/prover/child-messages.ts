@@ -1,6 +1,7 @@
 /** What the process that asks for a proof and the one that makes it say to each other. */
 import type { Facts } from "@pyralog/chain/base";
 import type { CircuitInput } from "./circuit.ts";
+import type { CircuitSignals } from "./custom/signals.ts";
 import type { CachedFile } from "./key-cache.ts";
 import type { Proved } from "./prove-input.ts";
 import type { ProverErrorCode } from "./prover-error.ts";
@@ -10,6 +11,8 @@ import type { ProverSettings } from "./settings.ts";
 export type ProverTask =
   | { readonly kind: "compile" }
   | { readonly kind: "prepare" }
+  | { readonly kind: "describe" }
+  | { readonly kind: "setup" }
   | { readonly kind: "prove"; readonly input: CircuitInput };
 
 export interface ProverOrder extends Pick<Build, "label" | "sources" | "expected" | "scratch"> {
@@ -37,6 +40,8 @@ export interface PreparedKey {
 export interface ProverResults {
   readonly compile: CompiledFiles;
   readonly prepare: PreparedKey;
+  readonly describe: CircuitSignals;
+  readonly setup: PreparedKey;
   readonly prove: Proved;
 }
 

@@ -1,6 +1,8 @@
 /** The process that carries out one order and ends, which returns all the memory that it took. */
 import { rmSync } from "node:fs";
 import type { ProverNews, ProverOrder, ProverResults } from "./child-messages.ts";
+import { freshKey } from "./custom/fresh-key.ts";
+import { readSignals } from "./custom/signals.ts";
 import { isFromSystem, KeyCache } from "./key-cache.ts";
 import { proveInput } from "./prove-input.ts";
 import { ProverError } from "./prover-error.ts";
@@ -27,6 +29,8 @@ async function carryOut(order: ProverOrder): Promise<ProverResults[keyof ProverR
     const constraints = await compiledFile(build, "constraints").catch(blameFolder);
     return { constraints, witness: await compiledFile(build, "witness").catch(blameFolder) };
   }
+  if (task.kind === "describe") return readSignals(build).catch(blameFolder);
+  if (task.kind === "setup") return withVerificationKey(await freshKey(build).catch(blameFolder));
   const files = await openProvingFiles(build, key).catch(blameFolder);
   if (task.kind === "prove") return proveInput(task.input, { files, settings, see });
   return withVerificationKey(files.provingKey);

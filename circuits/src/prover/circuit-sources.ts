@@ -15,10 +15,14 @@ const library = dirname(
   createRequire(import.meta.url).resolve("circomlib/circuits/poseidon.circom"),
 );
 
+/** Where an include is looked for that is not beside the file that names it. */
+export const includeFolders: readonly string[] = [own, library];
+
 const batchSizeArgument = /(?<==\s*Rollup\()\d+(?=\);\s*$)/;
 
 /** In the order of their names. */
 export function readSources(circuit: Circuit = joinSplit): CircuitSources {
+  if (circuit.name === "custom") return circuit.sources;
   const sources = new Map<string, string>();
   const wanted = [`${circuit.name}.circom`];
   for (const name of wanted) {

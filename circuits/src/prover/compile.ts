@@ -29,8 +29,10 @@ export async function compileCircuit(
   for (const [name, text] of sources) fs.writeFileSync(join(folder, name), text);
   const program = fs.readFileSync(createRequire(import.meta.url).resolve("circom2/circom.wasm"));
   const said: string[] = [];
+  // Only a custom circuit's signal names are unknown; the rollup's would fill many megabytes.
+  const symbols = circuitName === "main" ? ["--sym"] : [];
   const runner = new CircomRunner({
-    args: [`${circuitName}.circom`, "--r1cs", "--wasm", optimisation],
+    args: [`${circuitName}.circom`, "--r1cs", "--wasm", optimisation, ...symbols],
     env: {},
     preopens: { ".": "." },
     bindings: { ...bindings, fs: { ...fs, writeSync: hearing(said) } },

@@ -32,15 +32,21 @@ const chunkLength = 4096;
  */
 export async function* developmentKeyChunks(
   constraints: Constraints,
-  { threads, see }: { readonly threads: number; readonly see: (done: number) => void },
+  options: {
+    readonly threads: number;
+    readonly see: (done: number) => void;
+    /** Random ones make a key that is sound for whoever drew and forgot them. */
+    readonly secrets?: Secrets;
+  },
 ): AsyncGenerator<Uint8Array> {
+  const { threads, see, secrets = developmentSecrets } = options;
   const domain = domainOf(constraints);
-  const numbers = numbersOf(constraints, { domain, secrets: developmentSecrets });
+  const numbers = numbersOf(constraints, { domain, secrets });
   const { pool } = await startCurveThreads(threads);
   const multiply = (group: "G1" | "G2", scalars: readonly bigint[]): Promise<Uint8Array> =>
     pool.run({ kind: "multiply", group, scalars });
   try {
-    const { alpha, beta, delta } = developmentSecrets;
+    const { alpha, beta, delta } = secrets;
     yield fileStart(10);
     yield* section(1, [word(1)]);
     yield* section(2, [

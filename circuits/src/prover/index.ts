@@ -14,7 +14,10 @@ import type { KeyReference } from "./proving-files.ts";
 import { runProver, type CircuitText, type ProverOptions } from "./run-prover.ts";
 import { inputOf } from "./witness-input.ts";
 
-export type { Circuit } from "./circuit.ts";
+export type { Circuit, CustomCircuit } from "./circuit.ts";
+export { describeCircuit, setUpCircuit } from "./custom/orders.ts";
+export type { CircuitSignals } from "./custom/signals.ts";
+export { readCustomCircuit, writeCustomCircuit } from "./custom/sources.ts";
 export { buildNativeProver, findNativeProver } from "./native-prover.ts";
 export { ProverError, type ProverErrorCode } from "./prover-error.ts";
 export type { KeyReference } from "./proving-files.ts";

@@ -16,7 +16,7 @@ export interface CachedFile {
 }
 
 type Chunks = Iterable<Uint8Array> | AsyncIterable<Uint8Array>;
-type Extension = "r1cs" | "wasm" | "zkey";
+type Extension = "r1cs" | "sym" | "wasm" | "zkey";
 
 /** A writer that was silent for so long is dead. */
 const abandonedMs = 600_000;

@@ -43,5 +43,6 @@ export function entryOf(verificationKey: string | undefined): KeyEntry | undefin
 
 export function developmentEntryOf(circuit: Circuit): KeyHashes | undefined {
   if (circuit.name === "joinsplit") return entryOf(undefined);
+  if (circuit.name === "custom") return undefined;
   return readManifest().rollup?.findLast(({ batchSize }) => batchSize === circuit.batchSize);
 }

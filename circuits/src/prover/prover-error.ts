@@ -5,6 +5,8 @@ export type ProverErrorCode =
   | "STATEMENT_BROKEN"
   /** No rollup circuit has this `batchSize`. */
   | "CIRCUIT_UNKNOWN"
+  /** A custom circuit cannot be read or compiled: `reason` says why. */
+  | "CIRCUIT_INVALID"
   /** This program knows no verification key with the hash `verificationKey`. */
   | "KEY_UNKNOWN"
   /** The circuit or its key came out otherwise than the manifest says: `what` differs. */
@@ -26,6 +28,7 @@ export type ProverErrorCode =
 
 const texts: Readonly<Record<ProverErrorCode, (facts: Facts) => string>> = {
   STATEMENT_BROKEN: ({ fault }) => `This cannot be proved: ${String(fault)}.`,
+  CIRCUIT_INVALID: ({ reason }) => `The circuit is unusable: ${String(reason)}`,
   KEY_UNKNOWN: ({ verificationKey }) =>
     `This program cannot prove for the verification key ${String(verificationKey)}: ` +
     "install the version that the network runs.",

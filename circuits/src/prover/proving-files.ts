@@ -5,6 +5,7 @@
 import { createReadStream } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
+import { defined } from "@pyralog/chain/base";
 import { hashOfSources, mainOf, type CircuitSources } from "./circuit-sources.ts";
 import { readConstraints } from "./constraints.ts";
 import type { CachedFile, KeyCache } from "./key-cache.ts";
@@ -41,28 +42,31 @@ export interface Build {
   readonly see: (stage: string, done: number) => void;
 }
 
+const extensions = { constraints: "r1cs", witness: "wasm", symbols: "sym" } as const;
+type Part = keyof typeof extensions;
+
 /** Without `key`, the development key is used. @throws ProverError */
 export async function openProvingFiles(build: Build, key?: KeyReference): Promise<ProvingFiles> {
   const provingKey = await provingKeyOf(build, key);
   return { provingKey, witness: await compiledFile(build, "witness") };
 }
 
-/** @throws ProverError */
-export function compiledFile(build: Build, part: "constraints" | "witness"): Promise<CachedFile> {
-  const { cache, expected } = build;
+/** Only a custom circuit has symbols. @throws ProverError */
+export function compiledFile(build: Build, part: Part): Promise<CachedFile> {
+  const { cache } = build;
   const name = nameOf(build);
   return cache.findOrBuild(name, {
     async find() {
-      const hash = expected?.[part] ?? (await cache.recall(`${name}.${part}`));
-      return cache.find(part === "witness" ? "wasm" : "r1cs", hash);
+      const hash = expectedHash(build, part) ?? (await cache.recall(`${name}.${part}`));
+      return cache.find(extensions[part], hash);
     },
-    build: async () => (await compile(build))[part],
+    build: async () => defined((await compile(build))[part], "the compiler wrote it"),
     onWait: () => build.see("Waiting for another process that compiles the circuit", 0),
   });
 }
 
 /** In a thread, whose memory is returned before the key is made. */
-async function compile(build: Build): Promise<Record<"constraints" | "witness", CachedFile>> {
+async function compile(build: Build): Promise<Partial<Record<Part, CachedFile>>> {
   const { label, sources, expected, cache, scratch } = build;
   demand("sources", expected === undefined || hashOfSources(sources) === expected.sources);
   build.see("Compiling the circuit", 0);
@@ -75,11 +79,11 @@ async function compile(build: Build): Promise<Record<"constraints" | "witness", 
     process.chdir(before);
     await pool.close();
   }
-  const keep = async (part: "constraints" | "witness", path: string): Promise<CachedFile> => {
+  const keep = async (part: Part, path: string): Promise<CachedFile> => {
     const file = await cache.store(createReadStream(join(scratch, path)), {
       label,
-      extension: part === "witness" ? "wasm" : "r1cs",
-      check: (hash) => demand(part, expected === undefined || hash === expected[part]),
+      extension: extensions[part],
+      check: (hash) => demand(part, expected === undefined || hash === expectedHash(build, part)),
     });
     await cache.remember(`${nameOf(build)}.${part}`, file.hash);
     return file;
@@ -88,7 +92,12 @@ async function compile(build: Build): Promise<Record<"constraints" | "witness", 
   return {
     constraints: await keep("constraints", `${main}.r1cs`),
     witness: await keep("witness", join(`${main}_js`, `${main}.wasm`)),
+    ...(label === "custom" && { symbols: await keep("symbols", `${main}.sym`) }),
   };
+}
+
+function expectedHash({ expected }: Build, part: Part): string | undefined {
+  return part === "symbols" ? undefined : expected?.[part];
 }
 
 function provingKeyOf(build: Build, key: KeyReference | undefined): Promise<CachedFile> {
