@@ -6,6 +6,7 @@ import { keyWire, type Any, type Message } from "@pyralog/chain/codec";
 import { govWires } from "@pyralog/governance/gov";
 import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
+import { computeSentences } from "./compute.ts";
 import { contractSentences } from "./contracts.ts";
 import { govSentences } from "./gov.ts";
 import { proofKeySentences } from "./proof-keys.ts";
@@ -32,6 +33,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...shieldedSentences,
     ...proofKeySentences,
     ...rollupSentences,
+    ...computeSentences,
   ].map((each) => [each.typeUrl, each]),
 );
 

@@ -19,6 +19,8 @@ import {
   upgradeKeeper,
 } from "@pyralog/chain/modules";
 import type { Address } from "@pyralog/chain/types";
+import { createComputeModule } from "@pyralog/circuits/compute";
+import { createPrivateContractsModule } from "@pyralog/circuits/private-contracts";
 import { createProofKeysModule } from "@pyralog/circuits/proof-keys";
 import { createRollupModule } from "@pyralog/circuits/rollup";
 import { createShieldedModule } from "@pyralog/circuits/shielded";
@@ -85,6 +87,8 @@ const lines: readonly Line[] = [
     create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
   { name: "rollup", version: 1, create: ({ rollup }) => createRollupModule(rollup) },
+  { name: "compute", version: 1, create: ({ compute }) => createComputeModule(compute) },
+  { name: "privatecontracts", version: 1, create: createPrivateContractsModule },
 ];
 
 /** What each upgrade brings to chains that began earlier, at the height that each has for it. */
@@ -133,7 +137,13 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["rollup", 1],
     ]),
   ],
-  ["proofs", new Map<string, number>()],
+  [
+    "proofs",
+    new Map([
+      ["compute", 1],
+      ["privatecontracts", 1],
+    ]),
+  ],
 ]);
 
 const first = ["pyralog", "consensus", "auth", "bank", "staking"];

@@ -3,6 +3,7 @@ import { accountKeeper, consensusKeeper, type AcrossServices } from "@pyralog/ch
 import type { ContractServices } from "@pyralog/contracts";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { Address } from "@pyralog/chain/types";
+import type { ComputeServices } from "@pyralog/circuits/compute";
 import type { RollupServices } from "@pyralog/circuits/rollup";
 import type { ShieldedServices } from "@pyralog/circuits/shielded";
 import { createCoinKeeper, isSendEnabled, type BankServices } from "@pyralog/governance/bank";
@@ -47,6 +48,7 @@ export interface ModuleKeepers {
   readonly contracts: ContractServices;
   readonly shielded: ShieldedServices;
   readonly rollup: RollupServices;
+  readonly compute: ComputeServices;
 }
 
 export function keepersOf(others: Others): ModuleKeepers {
@@ -79,5 +81,6 @@ export function keepersOf(others: Others): ModuleKeepers {
     across: { accounts: accountKeeper, coins, clusters: clusterKeeper, isBlocked, isSendEnabled },
     shielded: { coins, isBlocked, isSendEnabled },
     rollup: { coins, isBlocked, isSendEnabled },
+    compute: { coins, feeCollector, isSendEnabled },
   };
 }

@@ -102,6 +102,7 @@ describe("auth's queries", () => {
     assert.deepEqual(names, [
       "across",
       "bonded_tokens_pool",
+      "compute",
       "distribution",
       "evm",
       "fee_collector",
