@@ -1,5 +1,5 @@
 /**
- * `node explorer/build.js [FOLDER]` builds the page, and prints its folder. Without FOLDER, the
+ * `npm run explorer -- [FOLDER]` builds the page, and prints its folder. Without FOLDER, the
  * build is cached by the hash of its sources. A cached build appears whole or not at all.
  */
 import { createHash } from "node:crypto";

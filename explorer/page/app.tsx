@@ -2,13 +2,13 @@
 import { signal } from "@preact/signals";
 import type { FunctionComponent, VNode } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import { described, height, isCatchingUp } from "./chain/head.ts";
-import { count } from "./format.ts";
+import { advancedMs, described, height, isCatchingUp } from "./chain/head.ts";
+import { count, duration } from "./format.ts";
 import logo from "./logo.svg";
-import { Card, Empty, Form, Title } from "./parts/layout.tsx";
+import { Card, Empty, Form, nowMs, Title } from "./parts/layout.tsx";
 import { Await, Loading, useLoad } from "./parts/load.tsx";
 import { href, route } from "./route.ts";
-import { isConnected, site } from "./site.ts";
+import { connectionProblem, isConnected, site } from "./site.ts";
 import { switchTheme, theme } from "./theme.ts";
 import { Overview } from "./views/overview.tsx";
 import { WalletButton } from "./wallet/dialog.tsx";
@@ -20,6 +20,7 @@ interface Page {
 }
 
 export const isStarted = signal(false);
+const stalledSeconds = 30;
 
 const pages = new Map<string, Page>([
   ["", { name: "Overview", load: () => Promise.resolve({ View: Overview }) }],
@@ -76,16 +77,28 @@ export function App(): VNode {
       <main ref={main} tabIndex={-1}>
         {!isConnected.value && (
           <p class="notice bad" role="alert">
-            <strong>Disconnected.</strong> The node does not answer, so what you see may be out of
+            <strong>Disconnected.</strong> {connectionProblem.value} What you see may be out of
             date. Trying again…
           </p>
         )}
-        {isCatchingUp.value && (
-          <p class="notice warn">This node is still catching up with the chain.</p>
-        )}
+        {isConnected.value && <Progress />}
         {isStarted.value ? <Content key={`${page}/${argument}`} /> : <Loading />}
       </main>
     </>
+  );
+}
+
+function Progress(): VNode | null {
+  if (isCatchingUp.value) {
+    return <p class="notice warn">This node is still catching up with the chain.</p>;
+  }
+  const seconds = (nowMs.value - advancedMs.value) / 1_000;
+  if (height.value === 0n || seconds < stalledSeconds) return null;
+  return (
+    <p class="notice warn">
+      <strong>No new block for {duration(seconds)}.</strong> The chain needs more than 2/3 of its
+      voting power online, and this node needs its peers.
+    </p>
   );
 }
 
@@ -111,6 +124,7 @@ function TopBar(): VNode {
           }}
         >
           <input
+            key={`${route.value.page}/${route.value.argument}`}
             type="search"
             name="query"
             aria-label="Search by height, hash or address"

@@ -1,10 +1,12 @@
 /** What the server says of itself, this browser's storage, and requests to the node's own routes. */
-import { signal } from "@preact/signals";
+import { computed, signal } from "@preact/signals";
 import type { Site } from "@pyralog/explorer/api";
 
 export const site = signal<Site>({});
-/** False after a poll has failed, until one succeeds. */
-export const isConnected = signal(true);
+/** Why the latest poll has failed, if it has. */
+export const connectionProblem = signal<string | undefined>(undefined);
+export const isConnected = computed(() => connectionProblem.value === undefined);
+const noAnswer = "The node does not answer.";
 
 export async function fetchJson<Value>(path: string, init: RequestInit = {}): Promise<Value> {
   return (await request(path, { signal: AbortSignal.timeout(15_000), ...init })).json();
@@ -16,7 +18,7 @@ export class HttpError extends Error {
 
 export async function request(path: string, init: RequestInit): Promise<Response> {
   const response = await fetch(path, init).catch(() => {
-    throw new Error("The node does not answer.");
+    throw new Error(noAnswer);
   });
   if (response.ok) return response;
   const { status } = response;
@@ -53,6 +55,9 @@ export function sleep(ms: number): Promise<void> {
 
 /** Wallets reject with plain objects. */
 export function messageOf(error: unknown): string {
+  // The wallet's own text is advice for a terminal.
+  if (error instanceof Error && "code" in error && error.code === "NODE_UNREACHABLE")
+    return noAnswer;
   const hasMessage = typeof error === "object" && error !== null && "message" in error;
   return String(hasMessage ? error.message : error);
 }
@@ -61,10 +66,7 @@ export function messageOf(error: unknown): string {
 export async function poll(step: () => Promise<void>): Promise<never> {
   for (let isFirst = true; ; isFirst = false) {
     if (isFirst || !document.hidden) {
-      isConnected.value = await step().then(
-        () => true,
-        () => false,
-      );
+      connectionProblem.value = await step().then(() => undefined, messageOf);
     }
     await sleep(1_000);
   }

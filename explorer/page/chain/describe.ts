@@ -2,11 +2,12 @@
 import { decode } from "@ethereumjs/rlp";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { authInfoWire, txBodyWire, txRawWire, type Any } from "@pyralog/chain/codec";
-import { ethereumResultWire, type Tried } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress, hexFromAddress, plain } from "@pyralog/wallet-cli/render";
+import { ethereumResultWire } from "@pyralog/wallet-cli/client";
+import { hexFromAddress, plain } from "@pyralog/wallet-cli/render";
 import { fieldsText, jsonFromAny, knownType, wordsOf } from "@pyralog/wallet-cli/words";
 import { amounts, exactAmount } from "../format.ts";
-import { chain, denom } from "./head.ts";
+import { denom } from "./head.ts";
+import { nativeWords } from "./native-contracts.ts";
 
 export interface Said {
   readonly words: string;
@@ -66,7 +67,7 @@ function describeEthereum(tx: Uint8Array, data: Uint8Array): Described {
   const words =
     to === undefined || to.length === 0
       ? `Creates the contract ${hexFromAddress(contract)}`
-      : callWords(hexFromAddress(to), { paid, size: input?.length ?? 0 });
+      : callWords(to, { paid, input: input ?? new Uint8Array(0) });
   const fee = exactAmount({ denom: denom(), amount: BigInt(price) * gasUsed });
   return {
     messages: [{ words, json: "" }],
@@ -76,36 +77,12 @@ function describeEthereum(tx: Uint8Array, data: Uint8Array): Described {
   };
 }
 
-const nativeContracts = new Map([
-  [0x800n, "the staking contract"],
-  [0x805n, "the voting contract"],
-]);
-
-function callWords(to: string, { paid, size }: { paid: string; size: number }): string {
-  if (size === 0) return `Sends ${paid} to ${to}`;
-  return `Calls ${nativeContracts.get(BigInt(to)) ?? to} with ${size} bytes of data and ${paid}`;
+function callWords(to: Uint8Array, { paid, input }: { paid: string; input: Uint8Array }): string {
+  if (input.length === 0) return `Sends ${paid} to ${hexFromAddress(to)}`;
+  const other = `Calls ${hexFromAddress(to)} with ${input.length} bytes of data and ${paid}`;
+  return nativeWords(numberFrom(to), input) ?? other;
 }
 
 function numberFrom(bytes: Uint8Array = new Uint8Array(0)): bigint {
   return BigInt(`0x0${hexFromBytes(bytes)}`);
-}
-
-/** One value of the state that a proposal would change. */
-export function describeChange({ module, key, before, after }: Tried["changes"][number]): {
-  readonly what: string;
-  readonly before: string;
-  readonly after: string;
-} {
-  const isBalance = module === "bank" && key[0] === 2 && key[1] === 20;
-  const shown = (value: Uint8Array): string => {
-    if (!isBalance) return value.length === 0 ? "nothing" : plain(fieldsText(value));
-    return exactAmount({
-      denom: new TextDecoder().decode(key.slice(22)),
-      amount: numberFrom(value),
-    });
-  };
-  const what = isBalance
-    ? `Balance of ${bech32FromAddress(key.slice(2, 22), chain().prefix)}`
-    : module;
-  return { what, before: shown(before), after: shown(after) };
 }

@@ -28,13 +28,18 @@ export const isCatchingUp = signal(false);
 /** Newest first, without gaps. */
 export const recent = signal<readonly BlockRow[]>([]);
 export const height = computed(() => recent.value[0]?.height ?? 0n);
+/** When this page last saw the height rise, by the browser's clock. */
+export const advancedMs = signal(Date.now());
+// A hidden page does not poll.
+document.addEventListener("visibilitychange", () => (advancedMs.value = Date.now()));
 /** Changes only with a block that has transactions. */
 export const txHeight = signal(0n);
 /** Changes every fifth block. */
 export const slowHeight = computed(() => height.value / 5n);
 
 export function rpc(): Rpc {
-  return createRpc(new URL(site.value.rpc ?? "", location.href).href);
+  const url = new URL(site.value.rpc ?? "", location.href).href;
+  return createRpc(url, { fetch: fetch.bind(globalThis) });
 }
 
 export async function call(
@@ -56,10 +61,12 @@ export async function followChain(): Promise<void> {
   const status = await fetchStatus(rpc());
   described.value ??= await fetchChain(rpc());
   // The local network was reset.
-  if (status.chainId !== chain().chainId) location.reload();
+  const isRewound = chain().dev && status.height < height.value;
+  if (status.chainId !== chain().chainId || isRewound) location.reload();
   isCatchingUp.value = status.catchingUp;
   const fresh = await fetchSince(height.value, status.height);
   if (fresh.length === 0) return;
+  advancedMs.value = Date.now();
   const isJoined = fresh.at(-1)?.height === height.value + 1n;
   recent.value = [...fresh, ...(isJoined ? recent.value : [])].slice(0, recentMax);
   const withTxs = fresh.find(({ txCount }) => txCount > 0);

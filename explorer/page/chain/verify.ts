@@ -4,7 +4,6 @@ import { secp256k1 } from "@noble/curves/secp256k1.js";
 import {
   bytesFromText,
   concatBytes,
-  defined,
   equalBytes,
   hexFromBytes,
   ok,
@@ -64,7 +63,7 @@ const signatures: ConstructorParameters<typeof LightClient>[0]["crypto"] = {
 };
 
 let pin: Pin | undefined;
-let client: LightClient | undefined;
+let client: { readonly origin: string; readonly light: LightClient } | undefined;
 let queue: Promise<unknown> = Promise.resolve();
 
 /** The visitor's pin, else the site's, else the latest header at the first visit. */
@@ -76,7 +75,8 @@ export function currentPin(): Pin {
   const [latest] = recent.value;
   if (latest === undefined) throw new Error("The chain has no block yet.");
   pin = { trust: first ?? `${latest.height}:${latest.hash}`, source: "node" };
-  store(`first.${chain().chainId}`, pin.trust);
+  // A new local network has the chain id of the one before it.
+  if (!chain().dev) store(`first.${chain().chainId}`, pin.trust);
   return pin;
 }
 
@@ -186,24 +186,44 @@ async function verdictOf(check: () => Promise<string>): Promise<Verdict> {
 /** One at a time, because the client keeps what it has verified. */
 function verified(height: bigint | "latest"): Promise<LightBlock> {
   const next = queue.then(async () => {
-    const trust = trustFromText(currentPin().trust);
-    if (trust === undefined) throw new Error("The pinned header is not written as HEIGHT:HASH.");
-    if (height !== "latest" && trust.height - height > backwardsMax) {
-      throw new Error(`This block is more than ${backwardsMax} blocks older than the pinned one.`);
-    }
-    const trustingPeriod = client === undefined ? (await trustingSeconds()) * second : undefined;
-    client ??= new LightClient({
-      servers: ["this node"],
-      chainId: chain().chainId,
-      trust: defined(trustFromText(currentPin().trust), "a pin was checked"),
-      trustingPeriod,
-      crypto: signatures,
-      now: () => createTime(BigInt(Date.now()) * 1_000_000n),
+    const { trust } = currentPin();
+    const key = `verified.${chain().chainId}`;
+    const block = await verifyFrom(trust, height).catch((error: unknown) => {
+      // The pin expires, and nodes prune it. A header that was verified from it takes over.
+      const [origin, newest] = stored(key)?.split(" ") ?? [];
+      const isLost = error instanceof LightError && inconclusive.has(error.code);
+      if (!isLost || origin !== trust || newest === undefined) throw error;
+      client = undefined;
+      return verifyFrom(newest, height);
     });
-    return run(client.verify(height === "latest" ? height : createHeight(height)));
+    const hash = hexFromBytes(hashHeader(block.header));
+    if (height === "latest") store(key, `${trust} ${block.header.height}:${hash}`);
+    return block;
   });
   queue = next.catch(() => undefined);
   return next;
+}
+
+async function verifyFrom(text: string, height: bigint | "latest"): Promise<LightBlock> {
+  const trust = trustFromText(text);
+  if (trust === undefined) throw new Error("The pinned header is not written as HEIGHT:HASH.");
+  if (height !== "latest" && trust.height - height > backwardsMax) {
+    const remedy = "Pin a header nearer to it.";
+    throw new Error(`This block is over ${backwardsMax} blocks older than the pin. ${remedy}`);
+  }
+  const { trust: origin } = currentPin();
+  if (client?.origin !== origin) {
+    const light = new LightClient({
+      servers: ["this node"],
+      chainId: chain().chainId,
+      trust,
+      trustingPeriod: (await trustingSeconds()) * second,
+      crypto: signatures,
+      now: () => createTime(BigInt(Date.now()) * 1_000_000n),
+    });
+    client = { origin, light };
+  }
+  return run(client.light.verify(height === "latest" ? height : createHeight(height)));
 }
 
 /** Validators who have unbonded can sign anything at no cost. A dev chain has no stake to lose. */

@@ -25,7 +25,12 @@ export function Editor(props: {
       done();
     });
   const remove = (seen: Entry): void =>
-    isDeleting ? task.run(() => write(seen, undefined).then(done)) : setDeleting(true);
+    isDeleting
+      ? task.run(async () => {
+          await write(seen, undefined);
+          done();
+        })
+      : setDeleting(true);
   return (
     <Card title={entry === undefined ? "New key" : "Edit key"}>
       <Form submit={save}>

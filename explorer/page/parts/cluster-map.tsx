@@ -116,7 +116,11 @@ const linkColumns: readonly Column<Link>[] = [
   { name: "Role", look: "extra", cell: ({ role }) => role },
   { name: "State", cell: (link) => <Badge tone={toneOf(link)}>{link.state}</Badge> },
   { name: "Backlog", look: "number extra", cell: ({ backlog }) => count(backlog) },
-  { name: "Lag", look: "number", cell: lagOf },
+  {
+    name: "Lag",
+    look: "number",
+    cell: (link) => (toneOf(link) === "bad" && link.lagMs === 0 ? "–" : lagOf(link)),
+  },
 ];
 
 /** One curve under each pair of linked clusters, with the pair's worst state and lag. */
@@ -141,14 +145,16 @@ function Lines({ links }: { links: readonly Link[] }): VNode {
         const [one, other] = pair.split(" ").map((id) => anchors.get(id));
         if (one === undefined || other === undefined) return null;
         const dip = Math.min(28 + Math.abs(one[0] - other[0]) / 22, 64);
-        const tones = between.map(toneOf);
-        const tone = tones.includes("bad") ? "bad" : tones.includes("warn") ? "warn" : "good";
+        const tones = new Set(between.map(toneOf));
+        const tone = tones.has("bad") ? "bad" : tones.has("warn") ? "warn" : "good";
         const bends = `${one[0]},${one[1] + dip} ${other[0]},${other[1] + dip}`;
         return (
           <g key={pair} class={tone}>
             <path d={`M${one.join()} C${bends} ${other.join()}`} />
             <text x={(one[0] + other[0]) / 2} y={(one[1] + other[1]) / 2 + dip * 0.75 + 4}>
-              {lagOf({ lagMs: Math.max(...between.map(({ lagMs }) => lagMs)) })}
+              {tone === "bad"
+                ? "down"
+                : lagOf({ lagMs: Math.max(...between.map(({ lagMs }) => lagMs)) })}
             </text>
           </g>
         );

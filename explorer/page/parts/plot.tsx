@@ -54,7 +54,7 @@ function optionsFor(element: HTMLElement): Chart.Options {
     style.getPropertyValue(name),
   );
   const axis = { stroke: text ?? "", font: `11px ${style.fontFamily}`, ticks: { show: false } };
-  const clock = (seconds: number): string => new Date(seconds * 1_000).toLocaleTimeString("en-GB");
+
   return {
     width: element.clientWidth,
     height: heightPx,
@@ -67,4 +67,8 @@ function optionsFor(element: HTMLElement): Chart.Options {
     ],
     series: [{}, { stroke: line ?? "", fill: `${line}22`, width: 2, points: { show: false } }],
   };
+}
+
+function clock(seconds: number): string {
+  return new Date(seconds * 1_000).toLocaleTimeString("en-GB");
 }

@@ -207,14 +207,17 @@ function Changes({ proposal }: { proposal: govWires.Proposal }): VNode {
   const isOpen = proposal.status <= voting;
   const loaded = useLoad(
     async () => {
-      const { say, describeChange } = await import("../chain/describe.ts");
+      const [{ say }, { describeChange }] = await Promise.all([
+        import("../chain/describe.ts"),
+        import("../chain/changes.ts"),
+      ]);
       const isTried = isOpen && proposal.messages.length > 0;
       const tried = isTried
         ? await tryProposal(rpc(), { proposalId: proposal.id, messages: [] })
         : undefined;
       const rows = tried?.changes
-        .slice(0, changesMax)
-        .map((change, at) => ({ ...describeChange(change), at }));
+        .flatMap((change) => describeChange(change, proposal.messages))
+        .map((row, at) => ({ ...row, at }));
       return { messages: proposal.messages.map(say), tried, rows: rows ?? [] };
     },
     { version: isOpen },
@@ -237,10 +240,10 @@ function Changes({ proposal }: { proposal: govWires.Proposal }): VNode {
             {tried?.failedReason === "" && (
               <div class="stacked">
                 <p class="muted note">
-                  Executed now, it would change {counted(tried.changes.length, "value")}.
+                  Executed now, it would change {counted(rows.length, "value")}.
                 </p>
                 <Table
-                  rows={rows}
+                  rows={rows.slice(0, changesMax)}
                   keyOf={({ at }) => String(at)}
                   empty=""
                   columns={[

@@ -83,19 +83,21 @@ function Pool(): VNode {
   return (
     <Await of={loaded}>
       {({ balance, transfers, developmentKey }) => (
-        <div class="stats">
-          <Stat label="Shielded pool size" note="Deposited and not withdrawn">
-            {tokens(balance)}
-          </Stat>
-          <Stat label="Private transfers" note="The more, the better each one hides">
-            {count(transfers)}
-          </Stat>
-          {developmentKey && (
-            <Stat label="Proving key" note="Proofs can be forged with it">
-              Development
+        <>
+          <div class="stats">
+            <Stat label="Shielded pool size" note="Deposited and not withdrawn">
+              {tokens(balance)}
             </Stat>
+            <Stat label="Private transfers" note="The more, the better each one hides">
+              {count(transfers)}
+            </Stat>
+          </div>
+          {developmentKey && (
+            <p class="notice warn">
+              The pool has a development proving key, with which proofs can be forged.
+            </p>
           )}
-        </div>
+        </>
       )}
     </Await>
   );

@@ -30,8 +30,8 @@ export function Timeline({ id }: { id: bigint }): VNode {
         {({ across, votes }) => (
           <ol class="timeline">
             <Step tone="info" title="Prepare" at={across.submittedHeight}>
-              {counted(across.clusters.length, "cluster")} got an encrypted part, to lock its keys
-              and vote by block {count(across.deadline)}.
+              Sent to {counted(across.clusters.length, "cluster")}. Each decrypts its part, locks
+              its keys and votes by block {count(across.deadline)}.
             </Step>
             {across.clusters.map((cluster, at) => (
               <Vote key={cluster.operator} cluster={cluster} tx={votes[at]} across={across} />

@@ -9,7 +9,7 @@ import { VerdictBadge } from "../parts/verdict.tsx";
 const sources = {
   visitor: "You",
   site: "This site's explorer.json",
-  node: "This node, at your first visit. Compare it with a source that you trust.",
+  node: "This node, when you first came. Compare it with a source that you trust.",
 };
 
 export function View(): VNode {

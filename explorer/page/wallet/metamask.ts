@@ -1,11 +1,11 @@
 /** An EIP-1193 wallet. It stakes and votes through the chain's native contracts. */
-import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
+import { hexFromBytes } from "@pyralog/chain/base";
 import { message, uint64 } from "@pyralog/chain/codec";
-import { keccak256 } from "@pyralog/chain/crypto";
 import { queryApp } from "@pyralog/wallet-cli/client";
 import { bech32FromAddress } from "@pyralog/wallet-cli/render";
 import { parseAddress } from "../chain/address.ts";
 import { chain, denom, rpc } from "../chain/head.ts";
+import { encodeCall } from "../chain/native-contracts.ts";
 import { searchTxs } from "../chain/search-txs.ts";
 import { awaitTx } from "./cosmos.ts";
 import { endpointOf } from "./endpoint.ts";
@@ -20,7 +20,6 @@ declare global {
   var ethereum: Provider | undefined;
 }
 
-const [staking, voting] = [0x800n, 0x805n];
 const paramsQuery = {
   request: message("pyralog.evm.v1.ParamsRequest", {}),
   response: message("pyralog.evm.v1.ParamsResponse", { chainId: uint64(1) }),
@@ -86,18 +85,8 @@ async function prepare(action: Action, from: string): Promise<Prepared> {
 }
 
 function callOf(action: Action): { readonly to: string; readonly data: string } {
-  if (action.kind === "vote")
-    return encode(voting, ["vote(uint64,uint8)", action.id, BigInt(action.option)]);
+  if (action.kind === "vote") return encodeCall("vote", [action.id, BigInt(action.option)]);
   const validator = BigInt(`0x${hexFromBytes(parseAddress(action.validator))}`);
-  if (action.kind === "claim") return encode(staking, ["withdrawRewards(address)", validator]);
-  return encode(staking, ["delegate(address,uint256)", validator, action.amount]);
-}
-
-function encode(
-  contract: bigint,
-  [signature, ...words]: [string, ...bigint[]],
-): { to: string; data: string } {
-  const selector = hexFromBytes(keccak256(bytesFromText(signature)).slice(0, 4));
-  const data = words.map((word) => word.toString(16).padStart(64, "0")).join("");
-  return { to: `0x${contract.toString(16).padStart(40, "0")}`, data: `0x${selector}${data}` };
+  if (action.kind === "claim") return encodeCall("claim", [validator]);
+  return encodeCall("delegate", [validator, action.amount]);
 }

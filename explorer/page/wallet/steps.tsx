@@ -167,6 +167,7 @@ function Review({ connected, action }: { connected: Wallet; action: Action }): V
           <Facts
             of={{
               Action: <Words text={wordsOf(action)} />,
+              Validator: "validator" in action ? <code>{action.validator}</code> : undefined,
               "Fee, at most": tokens(fee),
               Network: chain().chainId,
             }}
