@@ -29,6 +29,7 @@ export const layers: readonly (readonly string[])[] = [
     "governance/genutil",
     "circuits/notes",
     "circuits/curve",
+    "circuits/stark",
   ],
   ["circuits/accounts", "circuits/commitments", "circuits/verification-key"],
   ["circuits/verifier", "circuits/prover"],

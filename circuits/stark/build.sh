@@ -1,0 +1,21 @@
+#!/bin/sh
+# Usage: build.sh [OUTPUT]. Builds stark.wasm, to the same bytes in any folder. It needs Rust 1.96.0
+# with the target wasm32-unknown-unknown on PATH; docs/internals/stark.md says where to get it.
+set -eu
+crate=$(cd "$(dirname "$0")" && pwd)
+output=${1:-$crate/stark.wasm}
+version=$(rustc --version 2>/dev/null || echo "no rustc")
+case $version in
+"rustc 1.96.0 "*) ;;
+*) echo "stark.wasm needs Rust 1.96.0 on PATH, which has $version" >&2 && exit 1 ;;
+esac
+if [ -z "${CARGO_TARGET_DIR:-}" ]; then
+  CARGO_TARGET_DIR=$(mktemp -d)
+  trap 'rm -rf "$CARGO_TARGET_DIR"' EXIT
+fi
+export CARGO_TARGET_DIR
+# Panic messages hold the paths of the dependencies' sources.
+remap="--remap-path-prefix=${CARGO_HOME:-$HOME/.cargo}=/cargo"
+CARGO_ENCODED_RUSTFLAGS=$(printf -- '-C\037target-feature=+simd128\037%s' "$remap") \
+  cargo build --manifest-path "$crate/Cargo.toml" --locked --release --target wasm32-unknown-unknown
+install -m 644 "$CARGO_TARGET_DIR/wasm32-unknown-unknown/release/pyralog_stark.wasm" "$output"
