@@ -1,6 +1,6 @@
 /**
- * `npm run explorer -- [FOLDER]` builds the page, and prints its folder. Without FOLDER, the
- * build is cached by the hash of its sources. A cached build appears whole or not at all.
+ * `node bin/run.js explorer/build.js [FOLDER]` builds the page, and prints its folder. Without
+ * FOLDER, the build is cached by the hash of its sources, and appears whole or not at all.
  */
 import { createHash } from "node:crypto";
 import { existsSync, globSync, readFileSync, renameSync, rmSync, statSync } from "node:fs";

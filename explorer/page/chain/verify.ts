@@ -42,7 +42,7 @@ export interface Pin {
   readonly source: "visitor" | "site" | "node";
 }
 
-class Mismatch extends Error {}
+export class Mismatch extends Error {}
 
 const second = 1_000_000_000n;
 const trustingSecondsMax = 168n * 3_600n;
@@ -150,28 +150,33 @@ async function prove(
   coin: Coin,
   { address, header }: { address: Uint8Array; header: Header },
 ): Promise<void> {
-  const inside = concatBytes([
-    Uint8Array.of(2, address.length),
-    address,
-    bytesFromText(coin.denom),
-  ]);
-  const query = { path: "/store/bank/key", data: hexFromBytes(inside), prove: true };
-  const answer = await call("abci_query", { ...query, height: String(header.height - 1n) });
-  const response = answer.get("response");
-  if (response.get("code").uint32() !== 0) throw new Error(response.get("log").text());
-  const value = response.get("value").base64();
-  const proof = response.get("proofOps").get("ops").list()[0]?.get("data").base64();
-  const key = concatBytes([bytesFromText("bank/"), inside]);
-  const claim = { root: header.appHash, key, ...(value.length === 0 ? {} : { value }) };
-  if (proof === undefined || !verifyStateProof({ ...claim, proof })) {
-    throw new Mismatch("The node's proof of this balance does not match the verified header.");
-  }
+  const key = concatBytes([Uint8Array.of(2, address.length), address, bytesFromText(coin.denom)]);
+  const value = await provedValue({ module: "bank", key }, header);
   if (BigInt(`0x0${hexFromBytes(value)}`) !== coin.amount) {
     throw new Mismatch("The node states another balance than its proof shows.");
   }
 }
 
-async function verdictOf(check: () => Promise<string>): Promise<Verdict> {
+/** A value of the state that the header's app hash is the root of; empty if proved absent. */
+export async function provedValue(
+  { module, key }: { readonly module: string; readonly key: Uint8Array },
+  header: Header,
+): Promise<Uint8Array> {
+  const query = { path: `/store/${module}/key`, data: hexFromBytes(key), prove: true };
+  const answer = await call("abci_query", { ...query, height: String(header.height - 1n) });
+  const response = answer.get("response");
+  if (response.get("code").uint32() !== 0) throw new Error(response.get("log").text());
+  const value = response.get("value").base64();
+  const proof = response.get("proofOps").get("ops").list()[0]?.get("data").base64();
+  const whole = concatBytes([bytesFromText(`${module}/`), key]);
+  const claim = { root: header.appHash, key: whole, ...(value.length === 0 ? {} : { value }) };
+  if (proof === undefined || !verifyStateProof({ ...claim, proof })) {
+    throw new Mismatch("The node's proof does not match the verified header.");
+  }
+  return value;
+}
+
+export async function verdictOf(check: () => Promise<string>): Promise<Verdict> {
   try {
     const what = await check();
     const [height] = currentPin().trust.split(":");
@@ -184,7 +189,7 @@ async function verdictOf(check: () => Promise<string>): Promise<Verdict> {
 }
 
 /** One at a time, because the client keeps what it has verified. */
-function verified(height: bigint | "latest"): Promise<LightBlock> {
+export function verified(height: bigint | "latest"): Promise<LightBlock> {
   const next = queue.then(async () => {
     const { trust } = currentPin();
     const key = `verified.${chain().chainId}`;

@@ -5,6 +5,7 @@ import { checkHead, currentPin, setPin } from "../chain/verify.ts";
 import { Card, Facts, Form, Title } from "../parts/layout.tsx";
 import { Problem, useLoad, useTask } from "../parts/load.tsx";
 import { VerdictBadge } from "../parts/verdict.tsx";
+import { CertificateCard } from "./certificate.tsx";
 
 const sources = {
   visitor: "You",
@@ -30,7 +31,8 @@ export function View(): VNode {
       <p class="notice warn">
         <strong>A page from an untrusted node can itself lie.</strong> The node that sent you this
         code could have changed it to call anything verified. To check a node that you do not trust,
-        host the explorer's static build yourself, or use the wallet with <code>--trust</code>.
+        host the explorer's static build yourself, or use the wallet with{" "}
+        <code>--verify --trust</code>.
       </p>
       <Card title="Pinned header" aside={<VerdictBadge verdict={value?.verdict} />}>
         <Facts
@@ -58,12 +60,15 @@ export function View(): VNode {
         </Form>
         <Problem text={task.error} />
       </Card>
+      <CertificateCard key={changes} />
       <Card title="What is checked">
         <Facts
           of={{
             Headers:
               "More than 2/3 of the voting power signed them, in a line from the pinned header.",
             Balances: "A Merkle proof leads from each amount to the app hash of a verified header.",
+            Certificates:
+              "One BLS signature shows that more than 2/3 of the stake signed a header. The signers' keys and powers are proved like a balance.",
             "Everything else":
               "Transactions, stake, proposals and the map are as the node states them.",
           }}

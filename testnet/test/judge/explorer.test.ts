@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { after, before, describe, it } from "mocha";
 import type { Browser } from "playwright-core";
 import { findEtcd } from "#processes";
@@ -83,7 +84,7 @@ describe("the explorer in a browser", function () {
       this.skip();
     }
     const genesis = aFile("patch.json", {
-      app_state: { gov: { params: { voting_period: "3600s" } } },
+      app_state: { gov: { params: { voting_period: "3600s" } }, checkpoints: { params: { interval: "10" } } },
     });
     const args = [`--genesis=${genesis}`];
     network = await startLocalNetwork({ home: join(home, "network"), clusters: 2, args });
@@ -269,6 +270,25 @@ function proxied(): void {
     await misled.sees("does not match the verified header");
   });
 
+  it("verifies a finality certificate, and refuses too little stake or a rogue key", async () => {
+    proxy.alter = (_, answer) => answer;
+    await misled.open("verification");
+    await misled.sees("The aggregate signature is valid");
+    await misled.audit("verification", "dark");
+    const forgeries = [
+      ["too little stake signed", /(?<="bitmap": ?")03/, "01"],
+      ["not the trusted", /(?<="public_key": ?")\w+/, bls12_381.G1.Point.BASE.toHex()],
+      ["signature is not valid", /(?<="header_hash": ?")\w+/, "AB".repeat(32)],
+    ] as const;
+    for (const [reason, field, forged] of forgeries) {
+      proxy.alter = (asked, answer) =>
+        /finality_certificate/.test(asked) ? answer.replace(field, forged) : answer;
+      await misled.open("blocks");
+      await misled.open("verification");
+      await misled.sees(reason, "[role=alert]");
+    }
+  });
+
   it("shows a failure for an altered header, and for a pin of another chain", async () => {
     proxy.alter = (asked, answer) =>
       /"blockchain"/.test(asked)
@@ -280,8 +300,7 @@ function proxied(): void {
     await misled.open("verification");
     await misled.sees("A page from an untrusted node can itself lie.");
     await verdict("✓ Verified");
-    await misled.audit("verification", "dark");
-    await misled.types("Pin another header", `2:${"AB".repeat(32)}`);
+ await misled.types("Pin another header", `2:${"AB".repeat(32)}`);
     await misled.presses("Pin");
     await verdict("Verification failed");
   });

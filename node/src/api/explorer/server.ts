@@ -45,6 +45,7 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "blockchain",
   "broadcast_tx_sync",
   "commit",
+  "finality_certificate",
   "rollup_status",
   "status",
   "tx",

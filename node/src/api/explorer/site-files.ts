@@ -58,7 +58,7 @@ export class SiteFiles {
       .then(readAll)
       .catch(() => {
         setTimeout(() => (this.#files = undefined), retryMs).unref();
-        const remedy = "In a clone, run `npm ci`; `npm run explorer` shows the reason.";
+        const remedy = "In a clone, `node bin/run.js explorer/build.js` shows the reason.";
         throw new Refusal(503, `The explorer's page is not built. ${remedy}`);
       });
     return this.#files;
