@@ -2,12 +2,13 @@
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { bigEndian, concatBytes } from "@pyralog/chain/base";
 import {
-  certificateFromJson,
+  
   checkpointWires,
   createNobleVerifier,
   verifyCertificate,
   type Certificate,
 } from "@pyralog/chain/finality";
+import { queryApp } from "@pyralog/wallet-cli/client";
 import { sleep } from "../site.ts";
 import { chain, rpc } from "./head.ts";
 import { Mismatch, provedValue, verdictOf, verified, type Verdict } from "./verify.ts";
@@ -16,7 +17,12 @@ const checkpointsByte = 2;
 
 /** Height 0 is the newest. Rejects with the node's reason if it has none. */
 export async function fetchCertificate(height: bigint): Promise<Certificate> {
-  return certificateFromJson(await rpc().call("finality_certificate", { height: String(height) }));
+  const { certificate } = await queryApp(rpc(), {
+    path: "/pyralog.checkpoints.v1.Query/Certificate",
+    method: checkpointWires.queryWires.Certificate,
+    request: { height },
+  });
+  return certificate;
 }
 
 export function checkCertificate(certificate: Certificate): Promise<Verdict> {

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { after, before, describe, it } from "mocha";
 import type { Browser } from "playwright-core";
 import { findEtcd } from "#processes";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import { startProxy, withValue, type Proxy } from "./explorer/a-proxy.ts";
 import { chromiumPath, launchBrowser, Visitor } from "./explorer/a-visitor.ts";
+import { forgeries, withCertificate } from "./explorer/forgeries.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
 
 const programs = findEtcd();
@@ -275,14 +275,9 @@ function proxied(): void {
     await misled.open("verification");
     await misled.sees("The aggregate signature is valid");
     await misled.audit("verification", "dark");
-    const forgeries = [
-      ["too little stake signed", /(?<="bitmap": ?")03/, "01"],
-      ["not the trusted", /(?<="public_key": ?")\w+/, bls12_381.G1.Point.BASE.toHex()],
-      ["signature is not valid", /(?<="header_hash": ?")\w+/, "AB".repeat(32)],
-    ] as const;
-    for (const [reason, field, forged] of forgeries) {
+    for (const [reason, forge] of forgeries) {
       proxy.alter = (asked, answer) =>
-        /finality_certificate/.test(asked) ? answer.replace(field, forged) : answer;
+        /Query\/Certificate/.test(asked) ? withCertificate(answer, forge) : answer;
       await misled.open("blocks");
       await misled.open("verification");
       await misled.sees(reason, "[role=alert]");

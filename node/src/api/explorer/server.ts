@@ -45,7 +45,6 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "blockchain",
   "broadcast_tx_sync",
   "commit",
-  "finality_certificate",
   "rollup_status",
   "status",
   "tx",
