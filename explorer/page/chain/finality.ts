@@ -2,7 +2,6 @@
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { bigEndian, concatBytes } from "@pyralog/chain/base";
 import {
-  
   checkpointWires,
   createNobleVerifier,
   verifyCertificate,

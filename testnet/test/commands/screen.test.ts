@@ -1,7 +1,13 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import type { NetworkFile } from "@pyralog/testnet/processes";
-import { ethereumUrl, planNodes, metricsUrl, rpcUrl } from "../../src/processes/plan.ts";
+import {
+  ethereumUrl,
+  explorerUrl,
+  planNodes,
+  metricsUrl,
+  rpcUrl,
+} from "../../src/processes/plan.ts";
 import { paceOf } from "../../src/processes/observe.ts";
 import { screenFrom } from "../../src/commands/screen.ts";
 import { statusLineFrom } from "../../src/commands/status-line.ts";
@@ -30,6 +36,7 @@ function aNetwork(clusters: number): NetworkFile {
           metrics: metricsUrl(plan),
           etcd: `127.0.0.1:${plan.dataPort}`,
           ethereum: ethereumUrl(plan),
+          explorer: explorerUrl(plan),
         },
       ],
     })),
@@ -65,6 +72,7 @@ describe("the screen of npm start", () => {
     const network = aNetwork(4);
     const balances = new Map([["alice", "1,000,000 PYR"]]);
     const screen = screenFrom({ home: "/h", network, views: [aView("c0n0", 1n)], balances });
+    assert.ok(screen.startsWith("Explorer http://127.0.0.1:8080\n"), screen);
     for (const part of [
       "pyralog-local-1",
       "http://127.0.0.1:26687",

@@ -35,6 +35,7 @@ describe("the installed package", function () {
   this.timeout(600_000);
   let folder = "";
   let rpc = "";
+  let explorer = "";
   let network: ChildProcess;
 
   before(async () => {
@@ -53,7 +54,7 @@ describe("the installed package", function () {
     const [line] = await Promise.race([once(lines, "line"), once(lines, "close")]);
     const { clusters } = JSON.parse(line ?? assert.fail("the network ended before it was ready"));
     assert.equal(clusters.length, 4);
-    rpc = clusters[0].nodes[0].rpc;
+    ({ rpc, explorer } = clusters[0].nodes[0]);
   });
 
   after(async () => {
@@ -70,6 +71,12 @@ describe("the installed package", function () {
     assert.equal(paid.code, 0);
     const balance = run(folder, "npx", "--no", "pyralog", "account", "balance", "bob");
     assert.match(balance, /1,000,001\.5 PYR/);
+  });
+
+  it("serves the explorer's built page", async () => {
+    const page = await (await fetch(explorer)).text();
+    const [script] = /assets\/[\w-]+\.js/.exec(page) ?? assert.fail(page);
+    assert.match(await (await fetch(`${explorer}/${script}`)).text(), /Connect wallet/);
   });
 
   it("proves with its own threads, and has the native prover's sources", () => {

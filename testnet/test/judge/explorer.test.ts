@@ -84,7 +84,10 @@ describe("the explorer in a browser", function () {
       this.skip();
     }
     const genesis = aFile("patch.json", {
-      app_state: { gov: { params: { voting_period: "3600s" } }, checkpoints: { params: { interval: "10" } } },
+      app_state: {
+        gov: { params: { voting_period: "3600s" } },
+        checkpoints: { params: { interval: "10" } },
+      },
     });
     const args = [`--genesis=${genesis}`];
     network = await startLocalNetwork({ home: join(home, "network"), clusters: 2, args });
@@ -295,7 +298,7 @@ function proxied(): void {
     await misled.open("verification");
     await misled.sees("A page from an untrusted node can itself lie.");
     await verdict("✓ Verified");
- await misled.types("Pin another header", `2:${"AB".repeat(32)}`);
+    await misled.types("Pin another header", `2:${"AB".repeat(32)}`);
     await misled.presses("Pin");
     await verdict("Verification failed");
   });

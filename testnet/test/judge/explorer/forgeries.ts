@@ -1,7 +1,12 @@
 /** Forged finality certificates of two equal validators, by the words of their refusal. */
 import { bls12_381 } from "@noble/curves/bls12-381.js";
 import { nativeBls } from "@pyralog/chain/crypto";
-import { checkpointSignBytes, checkpointWires, hashSigners, type Certificate } from "@pyralog/chain/finality";
+import {
+  checkpointSignBytes,
+  checkpointWires,
+  hashSigners,
+  type Certificate,
+} from "@pyralog/chain/finality";
 import { withValue } from "./a-proxy.ts";
 
 type Forge = (real: Certificate) => Certificate;
