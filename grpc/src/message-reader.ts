@@ -30,6 +30,8 @@ export class MessageReader {
   push(chunk: Uint8Array): void {
     this.#chunks.push(chunk);
     this.#length += chunk.length;
+    // Tiny chunks would take far more memory than their bytes, which is all that callers count.
+    if (this.#chunks.length > 16 + this.#length / 256) this.#chunks = [concatBytes(this.#chunks)];
   }
 
   /** The next message once it has come whole. @throws GrpcError where it is too large. */

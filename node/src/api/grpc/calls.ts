@@ -62,6 +62,12 @@ export class Calls {
     if (method === undefined) return transport.finish(this.unknown(path));
     if (this.#stopped !== undefined) return transport.finish(this.#stopped);
     if (this.#calls.size >= limits.callsMax) return transport.finish(tooManyRequests());
+    const { headerBytes = 0 } = transport.source;
+    const heldBytes = headerBytes > limits.headerBytesAlways ? headerBytes : 0;
+    if (heldBytes > 0 && !this.#requests.hasRoomFor(heldBytes)) {
+      return transport.finish(tooManyRequests());
+    }
+    this.#requests.add(heldBytes);
     const counts = this.#countsOf(path);
     counts.started++;
     const call = new GrpcCall({ transport, requests: this.#requests, replies: this.#replies });
@@ -75,6 +81,7 @@ export class Calls {
     counts.handled.set(status, (counts.handled.get(status) ?? 0) + 1);
     await call.closed;
     call.release();
+    this.#requests.add(-heldBytes);
     this.#calls.delete(call);
   }
 

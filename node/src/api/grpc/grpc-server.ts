@@ -1,24 +1,17 @@
 /**
- * gRPC over HTTP/2, without a library of it: `node:http2` brings frames, windows, PING and GOAWAY,
+ * gRPC over HTTP/2, without a library of it: `api/http2` brings frames, windows, PING and GOAWAY,
  * and what gRPC adds is a few headers. It knows no service; methods come by their paths. Requests
  * that are not gRPC, over either version of HTTP, go to a handler of their own.
  */
-import { createServer as createHttp1Server, type IncomingMessage } from "node:http";
-import {
-  createServer as createHttp2Server,
-  Http2ServerRequest,
-  Http2ServerResponse,
-  type IncomingHttpHeaders,
-  type ServerHttp2Session,
-  type ServerHttp2Stream,
-  type ServerOptions,
-} from "node:http2";
+import { createServer as createHttp1Server } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
-import type { Writable } from "node:stream";
 import { TLSSocket } from "node:tls";
+import { http2Limits, type Http2Stream } from "#api/http2";
 import { Calls, type CallsOptions } from "./calls.ts";
 import type { TlsSettings } from "./certificates.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
+import { exchangeFromHttp1, exchangeFromHttp2, type HttpExchange } from "./http-exchange.ts";
+import { Http2Socket } from "./http2-socket.ts";
 import { grpcLimits as limits } from "./limits.ts";
 import { Listener } from "./listener.ts";
 
@@ -31,47 +24,14 @@ export interface GrpcServerOptions extends CallsOptions {
   readonly http?: (exchange: HttpExchange, calls: Calls) => Promise<void>;
 }
 
-/** A request over HTTP/1.1 or HTTP/2, and its response. */
-export interface HttpExchange {
-  readonly request: IncomingMessage | Http2ServerRequest;
-  readonly response: Writable & {
-    readonly headersSent: boolean;
-    writeHead(status: number, headers: Readonly<Record<string, string | number>>): unknown;
-  };
-  readonly commonName: string | undefined;
-  /** Called once: when the response has been sent whole, or the client is gone. */
-  readonly onClose: (listener: () => void) => void;
-}
-
-const unlimited = 2 ** 32 - 1;
-
-/**
- * Where the defaults of `node:http2` would end the connection of a client that etcd serves. What
- * they guard against is bounded for all connections together instead, by calls and by bytes.
- */
-const http2Options: ServerOptions = {
-  settings: {
-    initialWindowSize: limits.streamWindowBytes,
-    maxFrameSize: limits.streamWindowBytes,
-    maxHeaderListSize: limits.headerBytesMax,
-  },
-  // In megabytes; a long response counts.
-  maxSessionMemory: 16_384,
-  maxHeaderListPairs: limits.headerBytesMax / 32,
-  // Each cancelled watch is a reset, and a frame that crosses a reset of ours counts as invalid.
-  streamResetBurst: unlimited,
-  streamResetRate: unlimited,
-  maxSessionInvalidFrames: unlimited,
-};
-
 export class GrpcServer {
   readonly #options: GrpcServerOptions;
   readonly #calls: Calls;
   readonly #listener: Listener;
-  readonly #sessions = new Set<ServerHttp2Session>();
+  readonly #connections = new Set<Http2Socket>();
   /** A stream may keep its request open, and an idle connection stays, as with etcd. */
   readonly #http1 = createHttp1Server({
-    maxHeaderSize: limits.headerBytesMax,
+    maxHeaderSize: http2Limits.headerBytesMax,
     headersTimeout: limits.handshakeMsMax,
     requestTimeout: 0,
     keepAliveTimeout: 0,
@@ -79,14 +39,15 @@ export class GrpcServer {
 
   constructor(options: GrpcServerOptions) {
     this.#options = options;
-    const http2 = createHttp2Server(http2Options);
-    http2.on("session", (session) => this.#welcome(session));
     // Without a listener for "upgrade", a request that offers one is served like any other.
-    this.#http1.on("request", (request, response) => this.#serveHttp1(request, response));
+    this.#http1.on("request", (request, response) => {
+      const commonName = commonNameOf(request.socket);
+      this.#serveHttp({ ...exchangeFromHttp1(request, response), commonName });
+    });
     this.#listener = new Listener({
       ...options,
       http1: (socket) => this.#http1.emit("connection", socket.setMaxListeners(0)),
-      http2: (socket) => http2.emit("connection", socket),
+      http2: (socket) => this.#welcome(socket),
     });
     this.#calls = new Calls(options);
   }
@@ -107,64 +68,33 @@ export class GrpcServer {
   async close(): Promise<void> {
     const closed = this.#listener.close();
     this.#calls.stop();
-    for (const session of this.#sessions) session.close();
+    for (const connection of this.#connections) connection.close();
     setImmediate(() => this.#http1.close());
     await closed;
   }
 
-  #welcome(session: ServerHttp2Session): void {
-    const commonName = commonNameOf(session.socket);
-    const pings = setInterval(() => ping(session), limits.pingIntervalMs).unref();
-    this.#sessions.add(session);
-    session.once("close", () => {
-      clearInterval(pings);
-      this.#sessions.delete(session);
+  #welcome(socket: Socket): void {
+    const commonName = commonNameOf(socket);
+    const connection = new Http2Socket(socket, {
+      log: this.#options.log,
+      stream: (stream) => this.#serveHttp2(stream, commonName),
     });
-    session.on("error", (error) => {
-      this.#options.log.write("debug", "A client's connection failed.", { err: error });
-    });
-    session.on("stream", (stream, headers) => this.#serveHttp2({ stream, headers, commonName }));
-    session.setLocalWindowSize(limits.connectionWindowBytes);
+    this.#connections.add(connection);
+    socket.once("close", () => this.#connections.delete(connection));
   }
 
-  #serveHttp2(opened: {
-    readonly stream: ServerHttp2Stream;
-    readonly headers: IncomingHttpHeaders;
-    readonly commonName: string | undefined;
-  }): void {
-    const { stream, headers, commonName } = opened;
-    // Its close follows: whatever it was, nobody is there to be told.
-    stream.on("error", () => undefined);
-    // After a reset without an error code, a paused stream would never close by itself. The event
-    // also comes before a reset of our own is sent, which destroying at once would suppress.
-    stream.once("aborted", () => setImmediate(() => stream.destroy()));
-    const path = headers[":path"] ?? "";
-    if (/^application\/grpc(?:$|[+;])/.test(headers["content-type"] ?? "")) {
+  #serveHttp2(stream: Http2Stream, commonName: string | undefined): void {
+    const path = stream.headers.get(":path") ?? "";
+    if (/^application\/grpc(?:$|[+;])/.test(stream.headers.get("content-type") ?? "")) {
       const { messageBytesMax } = this.#options;
-      const transport = new GrpcTransport({ stream, headers, commonName, messageBytesMax });
+      const transport = new GrpcTransport({ stream, commonName, messageBytesMax });
       if (!transport.refuseBadHeaders()) void this.#calls.serve(path, transport);
       return;
     }
-    const request = new Http2ServerRequest(stream, headers, {}, []);
-    const response = new Http2ServerResponse(stream);
-    if (this.#calls.method(path) !== undefined) return void response.writeHead(415).end();
-    const onClose = (listener: () => void): void => void stream.once("close", listener);
-    this.#serveHttp({ request, response, commonName, onClose });
-  }
-
-  #serveHttp1(request: IncomingMessage, response: HttpExchange["response"]): void {
-    const { socket } = request;
-    const onClose = (listener: () => void): void => {
-      const closed = (): void => {
-        socket.off("close", closed);
-        response.off("close", closed);
-        listener();
-      };
-      // A pipelined response that waits for its turn is not told that the connection closed.
-      socket.once("close", closed);
-      response.once("close", closed);
-    };
-    this.#serveHttp({ request, response, commonName: commonNameOf(socket), onClose });
+    const exchange = { ...exchangeFromHttp2(stream), commonName };
+    if (this.#calls.method(path) === undefined) return this.#serveHttp(exchange);
+    exchange.response.writeHead(415, {});
+    exchange.response.end();
   }
 
   #serveHttp(exchange: HttpExchange): void {
@@ -181,12 +111,6 @@ export class GrpcServer {
       response.destroy();
     });
   }
-}
-
-function ping(session: ServerHttp2Session): void {
-  if (session.closed || session.destroyed) return;
-  const timer = setTimeout(() => session.destroy(), limits.pingMsMax).unref();
-  session.ping(() => clearTimeout(timer));
 }
 
 function commonNameOf(socket: Socket): string | undefined {

@@ -1,10 +1,4 @@
-/** One call as the gRPC-over-HTTP/2 specification frames it, on a stream of `node:http2`. */
-import {
-  constants,
-  type IncomingHttpHeaders,
-  type OutgoingHttpHeaders,
-  type ServerHttp2Stream,
-} from "node:http2";
+/** One call as the gRPC-over-HTTP/2 specification frames it. */
 import { promisify } from "node:util";
 import { gzip, gzipSync } from "node:zlib";
 import {
@@ -15,18 +9,22 @@ import {
   statusCode,
   type Status,
 } from "@pyralog/grpc";
+import { encodeHeaders, errorCode, type Http2Stream } from "#api/http2";
 import { timeoutMsFrom } from "./timeout.ts";
 import { pieceBytes, type Transport } from "./transport.ts";
 
 export interface GrpcTransportOptions {
-  readonly stream: ServerHttp2Stream;
-  readonly headers: IncomingHttpHeaders;
+  readonly stream: Http2Stream;
   readonly messageBytesMax: number;
   readonly commonName: string | undefined;
 }
 
+type Headers = Readonly<Record<string, string | number>>;
+
 const plainHeaders = { ":status": 200, "content-type": "application/grpc" } as const;
 const gzipHeaders = { ...plainHeaders, "grpc-encoding": "gzip" } as const;
+const plainBlock = encodeHeaders(plainHeaders);
+const okBlock = encodeHeaders({ "grpc-status": statusCode.ok });
 /** A shorter message gains nothing from compression. */
 const compressedBytesMin = 1024;
 /** Clients refuse trailers of more than 8 KiB, and a character takes up to nine bytes there. */
@@ -35,25 +33,24 @@ const compress = promisify(gzip);
 
 export class GrpcTransport implements Transport {
   readonly commonName: string | undefined;
-  readonly source: ServerHttp2Stream;
-  readonly sink: ServerHttp2Stream;
+  readonly source: Http2Stream;
+  readonly sink: Http2Stream;
   readonly decoder: MessageReader;
-  readonly #headers: IncomingHttpHeaders;
   /** As etcd does, it answers in the encoding of the request. */
   readonly #isGzip: boolean;
-  readonly #metadata: OutgoingHttpHeaders = {};
-  #trailers: OutgoingHttpHeaders = {};
+  #metadata: Headers | undefined;
+  #onClose: (() => void) | undefined;
 
-  constructor({ stream, headers, messageBytesMax, commonName }: GrpcTransportOptions) {
+  constructor({ stream, messageBytesMax, commonName }: GrpcTransportOptions) {
     this.commonName = commonName;
     this.source = stream;
     this.sink = stream;
-    this.#headers = headers;
     this.#isGzip = this.header("grpc-encoding") === "gzip";
     this.decoder = new MessageReader(messageBytesMax, { isGzip: this.#isGzip });
-    stream.on("wantTrailers", () => {
-      stream.sendTrailers(this.#trailers);
-      this.#endOtherSide();
+    stream.once("close", () => {
+      // What the client still sends is not wanted.
+      stream.reset(errorCode.none);
+      this.#onClose?.();
     });
   }
 
@@ -77,20 +74,19 @@ export class GrpcTransport implements Transport {
   }
 
   header(name: string): string | undefined {
-    const value = this.#headers[name];
-    return Array.isArray(value) ? value[0] : value;
+    return this.source.headers.get(name);
   }
 
   setHeader(name: string, value: string): void {
-    this.#metadata[name] = value;
+    this.#metadata = { ...this.#metadata, [name]: value };
   }
 
   onClose(listener: () => void): void {
-    this.sink.once("close", listener);
+    this.#onClose = listener;
   }
 
   async *pieces(message: Uint8Array): AsyncGenerator<Uint8Array, void> {
-    if (this.#isGone()) return;
+    if (this.sink.isClosed) return;
     this.#respond();
     const isCompressed = this.#isGzip && message.length >= compressedBytesMin;
     const body = isCompressed ? await compress(message) : message;
@@ -105,51 +101,36 @@ export class GrpcTransport implements Transport {
   }
 
   finish(status: Status, last?: Uint8Array): void {
-    if (this.#isGone()) return;
-    if (last === undefined && !this.sink.headersSent) return this.#refuse(status, this.#metadata);
+    if (this.sink.isClosed) return;
+    if (last === undefined && !this.sink.hasResponded) return this.#refuse(status, this.#metadata);
     this.#respond();
-    this.#trailers = trailersOf(status);
-    if (last === undefined) this.sink.end();
-    else if (!this.#isGzip || last.length < compressedBytesMin) this.sink.end(framed(last));
-    else this.sink.end(framed(gzipSync(last), { isCompressed: true }));
+    if (last !== undefined) {
+      const isCompressed = this.#isGzip && last.length >= compressedBytesMin;
+      this.sink.write(framed(isCompressed ? gzipSync(last) : last, { isCompressed }));
+    }
+    const isPlainOk = status.status === statusCode.ok && status.message === "";
+    this.sink.end(isPlainOk ? okBlock : encodeHeaders(trailersOf(status)));
   }
 
   abort(): void {
-    this.sink.close(constants.NGHTTP2_CANCEL);
-  }
-
-  #isGone(): boolean {
-    return this.sink.closed || this.sink.destroyed;
+    this.sink.reset(errorCode.cancel);
   }
 
   #respond(): void {
-    if (this.sink.headersSent) return;
-    const headers = { ...(this.#isGzip ? gzipHeaders : plainHeaders), ...this.#metadata };
-    this.sink.respond(headers, { waitForTrailers: true });
+    if (this.sink.hasResponded) return;
+    if (!this.#isGzip && this.#metadata === undefined) return this.sink.respond(plainBlock);
+    const headers = this.#isGzip ? gzipHeaders : plainHeaders;
+    this.sink.respond(encodeHeaders({ ...headers, ...this.#metadata }));
   }
 
   /** A response of trailers only. */
-  #refuse(status: Status, headers: OutgoingHttpHeaders): void {
-    if (this.#isGone()) return;
-    this.sink.respond({ ...plainHeaders, ...trailersOf(status), ...headers }, { endStream: true });
-    this.source.resume();
-    this.#endOtherSide();
-  }
-
-  /**
-   * What the client still sends is not wanted. Most often its end is on the way already, and the
-   * trailers must leave before the stream is reset.
-   */
-  #endOtherSide(): void {
-    if (this.source.readableEnded) return;
-    setImmediate(() => {
-      if (!this.source.readableEnded) this.source.close(constants.NGHTTP2_NO_ERROR);
-    });
+  #refuse(status: Status, headers: Headers | undefined): void {
+    this.sink.end(encodeHeaders({ ...plainHeaders, ...trailersOf(status), ...headers }));
   }
 }
 
-function trailersOf({ status, message }: Status): OutgoingHttpHeaders {
-  if (message === "") return { "grpc-status": String(status) };
+function trailersOf({ status, message }: Status): Headers {
+  if (message === "") return { "grpc-status": status };
   const text = encodeStatusMessage(message.slice(0, statusCharactersMax));
-  return { "grpc-status": String(status), "grpc-message": text };
+  return { "grpc-status": status, "grpc-message": text };
 }

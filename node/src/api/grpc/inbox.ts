@@ -3,6 +3,7 @@
  * that is ahead of the method is slowed down by flow control.
  */
 import { GrpcError, tooManyRequests } from "@pyralog/grpc";
+import { http2Limits } from "#api/http2";
 import type { Budget } from "./budget.ts";
 import { grpcLimits as limits } from "./limits.ts";
 import type { Transport } from "./transport.ts";
@@ -20,6 +21,7 @@ export class Inbox {
   #hasEnded = false;
   #isClosed = false;
   #isPaused = false;
+  #bytesAtPause = 0;
   /** Of the message that the method works on. */
   #takenBytes = 0;
   #countedBytes = 0;
@@ -28,7 +30,7 @@ export class Inbox {
   constructor(options: InboxOptions) {
     this.#options = options;
     const { source } = options.transport;
-    source.on("data", (chunk: Buffer) => this.#received(chunk));
+    source.on("data", (chunk) => this.#received(chunk));
     source.once("end", () => {
       this.#hasEnded = true;
       this.#deliver();
@@ -64,11 +66,12 @@ export class Inbox {
     this.#countedBytes = 0;
   }
 
-  #received(chunk: Buffer): void {
+  #received(chunk: Uint8Array): void {
     if (this.#isClosed) return;
     this.#activeMs = performance.now();
     // A view without Buffer's ways: its `slice` would not copy.
-    const bytes = new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length);
+    const isBuffer = chunk instanceof Buffer;
+    const bytes = isBuffer ? new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length) : chunk;
     this.#options.transport.decoder.push(bytes);
     this.#deliver();
   }
@@ -94,18 +97,27 @@ export class Inbox {
   /** Pauses or resumes the client, and counts what it makes the server hold. @throws GrpcError */
   #regulate(): void {
     const { transport, budget } = this.#options;
-    const { source, decoder } = transport;
+    const { decoder } = transport;
     const isNeeded = this.#waiter !== undefined && this.#takenBytes === 0;
     const isAhead = !isNeeded && decoder.length >= limits.queuedBytesMax;
-    if (isAhead && !this.#isPaused) source.pause();
-    if (!isAhead && this.#isPaused) source.resume();
-    this.#isPaused = isAhead;
-    // A paused stream still receives its window, into a buffer that emits no events.
-    const bytes = decoder.length + this.#takenBytes + (isAhead ? limits.streamWindowBytes : 0);
+    if (isAhead !== this.#isPaused) this.#setPaused(isAhead);
+    // A paused stream still receives its window, which is counted in advance.
+    const queued = isAhead
+      ? Math.min(decoder.length, this.#bytesAtPause) + http2Limits.streamWindowBytes
+      : decoder.length;
+    const bytes = queued + this.#takenBytes;
     const more = bytes - this.#countedBytes;
     const fits = more <= 0 || bytes <= limits.requestBytesAlways || budget.hasRoomFor(more);
     if (!fits) throw tooManyRequests();
     budget.add(more);
     this.#countedBytes = bytes;
+  }
+
+  #setPaused(isPaused: boolean): void {
+    const { source, decoder } = this.#options.transport;
+    this.#isPaused = isPaused;
+    this.#bytesAtPause = decoder.length;
+    if (isPaused) source.pause();
+    else source.resume();
   }
 }

@@ -4,7 +4,8 @@
 export type { GrpcCall } from "./call.ts";
 export type { Calls } from "./calls.ts";
 export type { TlsFiles, TlsSettings } from "./certificates.ts";
-export { GrpcServer, type HttpExchange } from "./grpc-server.ts";
+export { GrpcServer } from "./grpc-server.ts";
+export type { HttpExchange } from "./http-exchange.ts";
 export { grpcLimits } from "./limits.ts";
 export {
   streaming,

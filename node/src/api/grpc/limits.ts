@@ -10,15 +10,17 @@ export const grpcLimits = {
   filesReserved: 4096,
   /** Calls in progress, cancelled ones included until their work ends. A watch stream is one. */
   callsMax: 65_536,
-  /** HTTP/2 flow control: what a client may send before it has been read. */
-  streamWindowBytes: mebibyte,
-  connectionWindowBytes: 16 * mebibyte,
+  /** Unsent bytes of an HTTP/2 socket at which its streams wait, and at which it is not read. */
+  socketDataBytesMax: 256 * 1024,
+  socketUnsentBytesMax: mebibyte,
   /** Request bytes that wait for a busy call, before it is read no further. */
   queuedBytesMax: 256 * 1024,
   /** Requests of all calls together, from their first byte until they are handled. */
   requestBytesInFlightMax: 192 * mebibyte,
   /** A request of this size is accepted however many are in flight. */
   requestBytesAlways: 1024,
+  /** Larger request headers count as request bytes until their call ends. */
+  headerBytesAlways: 2048,
   /** Responses that clients have not read yet. Beyond it, large reads and events wait. */
   replyBytesInFlightMax: 256 * mebibyte,
   /** Responses that cannot be produced again, such as those of writes, may go up to this. */
@@ -27,7 +29,6 @@ export const grpcLimits = {
   replyBytesAlways: 64 * 1024,
   /** While memory is short, a call whose client has moved no bytes for this long is reset. */
   stalledMsMax: 15_000,
-  headerBytesMax: 64 * 1024,
   /** For the TLS handshake, the first bytes, and the headers of an HTTP/1.1 request. */
   handshakeMsMax: 120_000,
   /** Dead peers are found as etcd finds them: by TCP keepalive and by HTTP/2 pings. */

@@ -19,6 +19,7 @@ export interface ListenerOptions {
 
 /** How the HTTP/2 preface begins (RFC 9113 §3.4); no HTTP/1.1 method is called so. */
 const preface = "PRI ";
+const firstLineBytesMax = 64;
 const warningIntervalMs = 60_000;
 
 export class Listener {
@@ -90,7 +91,7 @@ export class Listener {
       if (head.length < preface.length) return;
       clearTimeout(timer);
       socket.off("data", look).pause().unshift(head);
-      const isHttp2 = head.toString("latin1", 0, preface.length) === preface;
+      const isHttp2 = !isHttp1(head.toString("latin1", 0, firstLineBytesMax));
       head = Buffer.alloc(0);
       if (isHttp2) return this.#options.http2(socket);
       this.#options.http1(socket);
@@ -104,6 +105,12 @@ export class Listener {
     this.#warnedMs = performance.now();
     this.#options.log.write("warn", "The data port refuses connections.", { reason });
   }
+}
+
+/** A first line of text that names no HTTP/1 version gets HTTP/2's error for a bad preface. */
+function isHttp1(head: string): boolean {
+  const line = /^[ -~]+(?=\r\n)/.exec(head)?.[0];
+  return !head.startsWith(preface) && line?.includes(" HTTP/1.") !== false;
 }
 
 /** Clients must not take the file descriptors that storage needs. */

@@ -1,5 +1,4 @@
 /** How the messages of one call travel: as gRPC over HTTP/2, or as JSON over HTTP. */
-import type { Readable, Writable } from "node:stream";
 import type { Status } from "@pyralog/grpc";
 
 /** Cuts a request body into protobuf messages. */
@@ -13,12 +12,28 @@ export interface Decoder {
   end(): Uint8Array | undefined;
 }
 
+/** What a call uses of a `Readable`. A paused source may still deliver one flow-control window. */
+interface Source {
+  /** Of the decoded request headers, where the source knows it. */
+  readonly headerBytes?: number;
+  on(event: "data", listener: (chunk: Uint8Array) => void): unknown;
+  once(event: "end", listener: () => void): unknown;
+  pause(): unknown;
+  resume(): unknown;
+}
+
+/** What a call uses of a `Writable`. */
+interface Sink {
+  write(piece: Uint8Array): boolean;
+  once(event: "drain", listener: () => void): unknown;
+}
+
 export interface Transport {
   /** Of the client's certificate, if one was verified. */
   readonly commonName: string | undefined;
-  readonly source: Readable;
+  readonly source: Source;
   readonly decoder: Decoder;
-  readonly sink: Writable;
+  readonly sink: Sink;
   /** The first value of this metadata key. */
   header(name: string): string | undefined;
   /** Adds response metadata, until the response headers are sent. */
