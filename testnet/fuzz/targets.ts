@@ -9,6 +9,7 @@ export const targetNames = [
   "evidence",
   "ethereum",
   "etcd",
+  "http2",
 ] as const;
 
 export type TargetName = (typeof targetNames)[number];

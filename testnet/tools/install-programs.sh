@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds the outside programs that tests are held against into testnet/tools/.bin: the originals
-# CometBFT v0.38.25 and etcd 3.6.16, the referee of state proofs and the native prover.
+# CometBFT v0.38.25 and etcd 3.6.16, h2spec, the referee of state proofs and the native prover.
 # Needs Go, and gcc for the library that makes disks fail (faultfs.c), which its test builds;
 # without them, it says so and fails under CI=true alone, where a missing program is a failure.
 # Anvil, Forge and Buf come from npm, etcd3gw from PyPI, promtool from apt or conda-forge.
@@ -24,6 +24,8 @@ bin=$PWD/.bin
 [ -x "$bin/cometbft" ] ||
   GOBIN=$bin go install github.com/cometbft/cometbft/cmd/cometbft@v0.38.25
 [ -x "$bin/etcdctl" ] || (cd etcd-programs && go build -o "$bin/" ./etcd ./etcdctl)
+[ -x "$bin/h2spec" ] ||
+  (cd h2spec && go build -o "$bin/h2spec" github.com/summerwind/h2spec/cmd/h2spec)
 [ -x "$bin/ics23-referee" ] || (cd ics23-referee && go build -o "$bin/ics23-referee" .)
 (cd ../../circuits/native && go build -o "$bin/pyralog-prover" .)
 ls "$bin"

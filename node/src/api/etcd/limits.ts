@@ -3,9 +3,11 @@ import { assert } from "@pyralog/chain/base";
 import { bulkLimits } from "#cluster/machine";
 import { requestLimits } from "#cluster/mvcc";
 import { grpcLimits } from "#api/grpc";
+import { http2Limits } from "#api/http2";
 
 export const etcdLimits = {
   grpc: grpcLimits,
+  http2: http2Limits,
   /** Beside the request itself: what travels with it through the log. */
   requestFrameBytes: 64,
   /** A message may be larger than a request, so that the refusal of one can be read. */

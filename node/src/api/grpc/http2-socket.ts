@@ -90,7 +90,8 @@ export class Http2Socket {
       this.#timer = this.#expectResponse(limits.pingMsMax);
     };
     return setTimeout(() => {
-      if (this.#connection.isResponsive) this.#timer = setTimeout(ping, limits.pingIntervalMs).unref();
+      if (this.#connection.isResponsive)
+        this.#timer = setTimeout(ping, limits.pingIntervalMs).unref();
       else this.#socket.destroy();
     }, withinMs).unref();
   }

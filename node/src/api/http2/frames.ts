@@ -1,4 +1,4 @@
-/** The frame layout of RFC 9113 §4 and §6. */
+/** The frame layout of RFC 9113 §4.1, and its frame types. */
 import { concatBytes } from "@pyralog/chain/base";
 import { http2Limits as limits } from "./limits.ts";
 

@@ -14,7 +14,11 @@ import { http2Limits as limits } from "./limits.ts";
 
 export type Section =
   /** The first value of each name, pseudo-headers included. */
-  | { readonly kind: "request"; readonly headers: ReadonlyMap<string, string>; readonly bytes: number }
+  | {
+      readonly kind: "request";
+      readonly headers: ReadonlyMap<string, string>;
+      readonly bytes: number;
+    }
   | { readonly kind: "trailers" | "malformed" | "tooLarge" };
 
 export interface ReceivedHeaders {
@@ -82,7 +86,8 @@ export class HeaderReader {
   #decode(block: Uint8Array): Section {
     for (const cached of this.#cache) if (equalBytes(cached.block, block)) return cached.section;
     const { fields, bytes, changedTable } = this.#decoder.decode(block);
-    const section: Section = fields === undefined ? { kind: "tooLarge" } : sectionFrom(fields, bytes);
+    const section: Section =
+      fields === undefined ? { kind: "tooLarge" } : sectionFrom(fields, bytes);
     if (changedTable) this.#cache = [];
     else if (block.length <= cachedBlockBytesMax) {
       if (this.#cache.length === cachedBlocksMax) this.#cache.shift();

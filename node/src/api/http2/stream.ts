@@ -64,7 +64,10 @@ export class Stream implements Http2Stream {
   #isEnding = false;
   #trailers: HeaderBlock | undefined;
 
-  constructor(owner: StreamOwner, opened: Pick<Stream, "id" | "headers" | "headerBytes" | "openedMs">) {
+  constructor(
+    owner: StreamOwner,
+    opened: Pick<Stream, "id" | "headers" | "headerBytes" | "openedMs">,
+  ) {
     this.#owner = owner;
     this.id = opened.id;
     this.headers = opened.headers;

@@ -150,7 +150,10 @@ describe("an HTTP/2 connection", () => {
   it("confirms a smaller header table in its next block", () => {
     const client = new Client((stream) => stream.end(ok));
     const [, first, second] = client.send([setting(1, 0), open(1), open(3)]);
-    assert.deepEqual([first?.payload, second?.payload].flatMap((bytes) => [...(bytes ?? [])]), [0x20, 0x88, 0x88]);
+    assert.deepEqual(
+      [first?.payload, second?.payload].flatMap((bytes) => [...(bytes ?? [])]),
+      [0x20, 0x88, 0x88],
+    );
   });
 
   it("answers 431 to headers that expand past the limit, and stays usable", () => {
@@ -165,7 +168,9 @@ describe("an HTTP/2 connection", () => {
   it("ends on a header block of too many frames or bytes", () => {
     const block = (count: number, bytes: number): Frame[] => [
       aFrame("headers", { streamId: 1 }),
-      ...times(count, () => aFrame("continuation", { streamId: 1, payload: new Uint8Array(bytes) })),
+      ...times(count, () =>
+        aFrame("continuation", { streamId: 1, payload: new Uint8Array(bytes) }),
+      ),
     ];
     assert.deepEqual(new Client().send(block(limits.continuationsMax, 1024)), []);
     assertFlood(new Client().send(block(limits.continuationsMax + 1, 0)), /CONTINUATION/);
@@ -190,7 +195,10 @@ describe("an HTTP/2 connection", () => {
     waiting.nowMs = 1000;
     waiting.send(times(count, reset));
     answered.send(times(count, (streamId) => [open(streamId), reset(streamId)]));
-    assert.deepEqual([answered.connection.failure, waiting.connection.failure], [undefined, undefined]);
+    assert.deepEqual(
+      [answered.connection.failure, waiting.connection.failure],
+      [undefined, undefined],
+    );
   });
 
   it("ends on floods of frames that carry nothing, unless responses or seconds lie between", () => {
@@ -204,7 +212,10 @@ describe("an HTTP/2 connection", () => {
       assert.equal(client.connection.failure, undefined);
       assertFlood(client.send([frame]), /too_many_pings/);
     }
-    assertFlood(new Client().send(times(limits.settingsPerSecondMax, () => setting(4, 1))), /SETTINGS/);
+    assertFlood(
+      new Client().send(times(limits.settingsPerSecondMax, () => setting(4, 1))),
+      /SETTINGS/,
+    );
   });
 
   it("refuses streams past the limit, and after it began to close", () => {

@@ -3,7 +3,17 @@ import { spawn } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import type { SoakOptions, SoakReport } from "./suite.ts";
 
-const targets = ["tx", "rpc", "websocket", "p2p", "wal", "genesis", "evidence", "ethereum"];
+const targets = [
+  "tx",
+  "rpc",
+  "websocket",
+  "p2p",
+  "wal",
+  "genesis",
+  "evidence",
+  "ethereum",
+  "http2",
+];
 const secondsEach = 180;
 const main = fileURLToPath(new URL("../../../fuzz/main.ts", import.meta.url));
 
