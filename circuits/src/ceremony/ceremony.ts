@@ -14,6 +14,7 @@ import {
   labelOf,
   readConstraints,
   withVerificationKey,
+  writeCustomCircuit,
   type CachedFile,
   type Circuit,
   type PreparedKey,
@@ -94,6 +95,7 @@ export class Ceremony {
         phases.push(await verifyPhase1(given, this.#see));
         await this.#openPhase2(given, path);
       }
+      if (circuit.name === "custom") writeCustomCircuit(circuit, folder.sources);
       const description: Description = { circuit: label, constraints: hash };
       await this.#write(folder.description, jsonText(description));
       return { ...description, stage: folder.stage, phases };
@@ -138,6 +140,10 @@ export class Ceremony {
     await folder.describe();
     return this.#change(async () => {
       const beacon = checkFinalOptions(options, folder.stage);
+      const { circuit } = await folder.describe();
+      if (circuit === "custom" && (options.url !== undefined || options.keyOnly === true)) {
+        throw argumentError("--url and --key-only are for proposals; a custom circuit needs none");
+      }
       const status = await this.#verify();
       const phases = [...status.phases];
       let path = folder.stage === "phase1" ? folder.phase1 : folder.phase2;
@@ -154,7 +160,8 @@ export class Ceremony {
       const { url = "", keyOnly = false } = options;
       await this.#write(folder.verificationKey, key.verificationKeyJson);
       const proposal = proposalOf(key, { circuit: status.circuit, url, keyOnly, phases });
-      await this.#write(folder.proposal, jsonText(proposal));
+      // A custom circuit is registered without a vote.
+      if (status.circuit !== "custom") await this.#write(folder.proposal, jsonText(proposal));
       return { ...status, phases, stage: folder.stage, key };
     });
   }

@@ -6,11 +6,11 @@ import { existsSync } from "node:fs";
 import { open, readdir, readFile, rename, rm } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { batchSizeOf } from "#key-wires";
-import { isFromSystem, withLock, type Circuit } from "#prover";
+import { isFromSystem, readCustomCircuit, withLock, type Circuit } from "#prover";
 import { CeremonyError } from "./ceremony-error.ts";
 
 export interface Description {
-  /** As the chain's registry names it. */
+  /** As the chain's registry names it, or `custom`. */
   readonly circuit: string;
   /** SHA-256 of the compiled circuit, in hex. */
   readonly constraints: string;
@@ -19,6 +19,8 @@ export interface Description {
 export class CeremonyFolder {
   readonly path: string;
   readonly description: string;
+  /** The folder with the files of a custom circuit. */
+  readonly sources: string;
   readonly phase1: string;
   readonly phase2: string;
   readonly provingKey: string;
@@ -28,6 +30,7 @@ export class CeremonyFolder {
   constructor(path: string) {
     this.path = resolve(path);
     this.description = join(this.path, "ceremony.json");
+    this.sources = join(this.path, "circuit");
     this.phase1 = join(this.path, "phase1.ptau");
     this.phase2 = join(this.path, "phase2.zkey");
     this.provingKey = join(this.path, "proving-key.zkey");
@@ -55,6 +58,9 @@ export class CeremonyFolder {
     const [circuit, constraints] = [String(json?.circuit), String(json?.constraints)];
     const batchSize = batchSizeOf(circuit);
     if (circuit === "joinsplit") return { circuit, constraints, parsed: { name: circuit } };
+    if (circuit === "custom") {
+      return { circuit, constraints, parsed: readCustomCircuit(join(this.sources, "main.circom")) };
+    }
     if (batchSize === undefined) throw missing("ceremony.json names no known circuit");
     return { circuit, constraints, parsed: { name: "rollup", batchSize } };
   }

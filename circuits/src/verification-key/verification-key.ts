@@ -20,20 +20,30 @@ export interface VerificationKey {
   readonly ic: readonly PointG1[];
 }
 
+/** Whether a point is in G2. That is most of a key's cost, so the verifier brings a faster test. */
+type GroupTest = (point: PointG2) => boolean;
+
 /** Reads the bytes of a key's JSON file, with or without a byte-order mark. */
-export function keyFromFile(file: Uint8Array): Result<VerificationKey, KeyError> {
+export function keyFromFile(
+  file: Uint8Array,
+  groupTest: GroupTest = isInG2,
+): Result<VerificationKey, KeyError> {
   try {
-    return keyFromJson(JSON.parse(latin1FromBytes(file).replace(/^\u00EF\u00BB\u00BF/, "")));
+    const text = latin1FromBytes(file).replace(/^\u00EF\u00BB\u00BF/, "");
+    return keyFromJson(JSON.parse(text), groupTest);
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     return refusal("KEY_MALFORMED");
   }
 }
 
-export function keyFromJson(json: unknown): Result<VerificationKey, KeyError> {
+export function keyFromJson(
+  json: unknown,
+  groupTest: GroupTest = isInG2,
+): Result<VerificationKey, KeyError> {
   const key = readKey(json);
   if (key === undefined) return refusal("KEY_MALFORMED");
-  if (!isWellMade(key)) return refusal("KEY_DEGENERATE");
+  if (!isWellMade(key, groupTest)) return refusal("KEY_DEGENERATE");
   return isForgeable(key) ? refusal("KEY_FORGEABLE") : ok(key);
 }
 
@@ -91,12 +101,13 @@ function listFrom(json: unknown): readonly unknown[] {
   return Array.isArray(json) ? json : [];
 }
 
-function isWellMade({ alpha, beta, gamma, delta, ic }: VerificationKey): boolean {
+function isWellMade(key: VerificationKey, groupTest: GroupTest): boolean {
+  const { alpha, beta, gamma, delta, ic } = key;
   const distinct = new Set(ic.map(([x, y]) => `${x},${y}`));
   return (
     distinct.size === ic.length &&
     [alpha, ...ic].every(isInG1) &&
-    [beta, gamma, delta].every(isInG2)
+    [beta, gamma, delta].every(groupTest)
   );
 }
 

@@ -1,10 +1,11 @@
 import { refused, type Result } from "@pyralog/chain/base";
 import { keyFromFile, keyIdOf, type VerificationKey } from "#verification-key";
 import { acceptableKey } from "./acceptable-key.ts";
-import { loadCurve } from "./curve.ts";
+import { loadCurve, type Curve } from "./curve.ts";
 import { equationHolds, pointsOf, type KeyPoints } from "./equation.ts";
 import type { ProofFault } from "./proof-fault.ts";
 import { createProofReader, type ProofToCheck, type ReadProof } from "./read-proof.ts";
+import { createGroupCheck } from "./subgroup.ts";
 
 export interface Verifier {
   /** A verdict for each, the same as if it were checked alone. */
@@ -14,7 +15,7 @@ export interface Verifier {
   hasKeyOf(proof: ProofToCheck): boolean;
 }
 
-/** Validating a key costs as much as ten proofs, so the latest ones are cached. */
+/** Validating a key costs about as much as a proof, so the latest ones are cached. */
 const keysCachedMax = 64;
 
 /**
@@ -27,6 +28,7 @@ export async function createVerifier(
 ): Promise<Verifier> {
   const curve = await loadCurve();
   const read = createProofReader(curve);
+  const loadKey = createKeyLoader(curve);
   const cache = new Map<string, KeyPoints>();
   const pointsFor = (proof: ProofToCheck): KeyPoints | undefined => {
     if (cache.has(proof.key)) return cache.get(proof.key);
@@ -73,8 +75,17 @@ export async function createVerifier(
 type Keys = Map<string, KeyPoints>;
 type ReadProofs = readonly ReadProof[];
 
-function loadKey({ key: id, keyFile }: ProofToCheck): VerificationKey | undefined {
-  if (keyFile !== undefined && keyIdOf(keyFile) !== id) return undefined;
-  const key = keyFile === undefined ? acceptableKey(id, { isDev: true }) : keyFromFile(keyFile);
-  return key.kind === "ok" ? key.value : undefined;
+/** Anybody can register keys, so a proof's gas must cover loading one that is not cached. */
+function createKeyLoader(curve: Curve): (proof: ProofToCheck) => VerificationKey | undefined {
+  const hasGroupOrder = createGroupCheck(curve);
+  const isInG2 = (coordinates: VerificationKey["beta"]): boolean => {
+    const point = curve.G2.fromObject(coordinates);
+    return !curve.G2.isZero(point) && curve.G2.isValid(point) && hasGroupOrder(point);
+  };
+  return ({ key: id, keyFile }) => {
+    if (keyFile !== undefined && keyIdOf(keyFile) !== id) return undefined;
+    const key =
+      keyFile === undefined ? acceptableKey(id, { isDev: true }) : keyFromFile(keyFile, isInG2);
+    return key.kind === "ok" ? key.value : undefined;
+  };
 }

@@ -1,4 +1,4 @@
-import { Option, type Command } from "commander";
+import type { Command } from "commander";
 import { givenIn, run, textOf } from "./run.ts";
 
 const ceremonyHelp = `
@@ -15,10 +15,10 @@ export function defineCeremony(ceremony: Command): void {
   ceremony
     .command("init <folder>")
     .description("start a ceremony in a new folder")
-    .addOption(
-      new Option("--circuit <name>", "joinsplit is the shielded pool's")
-        .choices(["joinsplit", "rollup"])
-        .default("joinsplit"),
+    .option(
+      "--circuit <name>",
+      "joinsplit (the shielded pool's), rollup, or your own .circom file",
+      "joinsplit",
     )
     .option("--batch-size <n>", "operations in a rollup batch (default: 3)")
     .option("--phase1 <file>", "start at phase 2, from a public powers-of-tau file")

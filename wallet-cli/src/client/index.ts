@@ -2,6 +2,7 @@
  * A wallet's questions to one node: JSON-RPC over fetch, one action a file. Messages are the tables
  * of `chain/codec`; nothing here prints, asks people, or touches a key file.
  */
+export { allPages } from "./all-pages.ts";
 export { broadcastTx } from "./broadcast-tx.ts";
 export { ClientError, type ClientErrorCode } from "./client-error.ts";
 export { expectedSequence } from "./expected-sequence.ts";

@@ -17,6 +17,9 @@ import { ChainError } from "@pyralog/chain/base";
  * - `POOL_CLOSED`: the chain has no shielded pool yet.
  * - `RECEIPT_FALSE`: the chain holds no payment as the receipt tells it.
  * - `RECORD_PROOF_FALSE`: a record's proof does not match a commitment on the chain.
+ * - `PROOF_FALSE`: a proof does not hold under the key, or not for this request and prover.
+ * - `REQUEST_CLOSED`: the request has expired, or another proof has earned the bounty.
+ * - `STATE_UNREADABLE`: the key cannot decrypt the state of a private contract.
  * - `ROLLUP_UNKNOWN`: the chain has no such rollup.
  * - `ROLLUP_FROZEN`: the rollup takes no more batches; only exits are possible.
  * - `NO_SEQUENCER`: no sequencer of this rollup answers at the URL.
@@ -43,6 +46,9 @@ export type CommandErrorCode =
   | "POOL_CLOSED"
   | "RECEIPT_FALSE"
   | "RECORD_PROOF_FALSE"
+  | "PROOF_FALSE"
+  | "REQUEST_CLOSED"
+  | "STATE_UNREADABLE"
   | "ROLLUP_UNKNOWN"
   | "ROLLUP_FROZEN"
   | "NO_SEQUENCER"

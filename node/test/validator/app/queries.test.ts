@@ -80,19 +80,19 @@ describe("auth's queries", () => {
   it("list accounts by pages, with the total, in the order of their keys", async () => {
     const auth = new AuthQuery(rpcOf(aRunningChain()));
     const whole = await auth.Accounts({});
-    assert.equal(whole.pagination?.total, 16n);
+    assert.equal(whole.pagination?.total, 17n);
     const first = await auth.Accounts({ pagination: page({ limit: 3n }) });
     const nextKey = first.pagination?.nextKey ?? new Uint8Array(0);
-    const rest = await auth.Accounts({ pagination: page({ limit: 16n, key: nextKey }) });
+    const rest = await auth.Accounts({ pagination: page({ limit: 100n, key: nextKey }) });
     assert.deepEqual([...first.accounts, ...rest.accounts], whole.accounts);
     assert.equal(rest.pagination?.nextKey.length, 0);
-    const back = await auth.Accounts({ pagination: page({ limit: 16n, reverse: true }) });
+    const back = await auth.Accounts({ pagination: page({ limit: 100n, reverse: true }) });
     assert.deepEqual(back.accounts.toReversed(), whole.accounts);
     const middle = await auth.Accounts({
       pagination: page({ offset: 2n, limit: 2n, countTotal: true }),
     });
     assert.deepEqual(middle.accounts, whole.accounts.slice(2, 4));
-    assert.equal(middle.pagination?.total, 16n);
+    assert.equal(middle.pagination?.total, 17n);
   });
 
   it("know the modules' accounts, the prefix and both spellings of an address", async () => {

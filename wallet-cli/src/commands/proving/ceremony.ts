@@ -19,12 +19,23 @@ export async function initCeremony(
     throw usage("--batch-size is for --circuit rollup");
   }
   if (!/^\d+$/.test(batchSize)) throw usage("--batch-size is a whole number, such as 3");
-  const circuit =
-    asked.circuit === "rollup"
-      ? ({ name: "rollup", batchSize: Number(batchSize) } as const)
-      : ({ name: "joinsplit" } as const);
+  const circuit = await circuitFrom(context, { name: asked.circuit, batchSize: Number(batchSize) });
   const status = await inFolder(context, { folder, act: (own) => own.init(circuit, phase1) });
   answer(context, { status, next: `pyralog ceremony contribute ${folder} --name NAME` });
+}
+
+async function circuitFrom(
+  context: Context,
+  { name, batchSize }: { readonly name: string; readonly batchSize: number },
+): Promise<Parameters<Ceremony["init"]>[0]> {
+  if (name === "rollup") return { name, batchSize };
+  if (name === "joinsplit") return { name };
+  if (!name.endsWith(".circom")) throw usage("--circuit is joinsplit, rollup or a .circom file");
+  const { describeCircuit, readCustomCircuit } = await import("@pyralog/circuits/prover");
+  const circuit = readCustomCircuit(name);
+  // Reports the compiler's errors before the folder is made.
+  await withProgress(context, (progress) => describeCircuit(circuit, { progress }));
+  return circuit;
 }
 
 export async function contributeToCeremony(
@@ -52,6 +63,9 @@ export async function finalizeCeremony(
 ): Promise<void> {
   const { folder } = asked;
   const status = await inFolder(context, { folder, act: (own) => own.finalize(asked) });
+  if (status.key !== undefined && status.circuit === "custom") {
+    return answer(context, { status, next: `pyralog proof register ${folder} --from KEY` });
+  }
   if (status.key !== undefined && asked.url === undefined) {
     context.output.say(
       "The proposal names no URL, so every wallet must be given the proving key. " +
@@ -95,7 +109,7 @@ function answer(
     verificationKey: key.verificationKey,
     provingKeyHash: key.provingKey,
     provingKey: key.path,
-    proposal: join(key.path, "..", "proposal.json"),
+    proposal: circuit === "custom" ? null : join(key.path, "..", "proposal.json"),
   };
   const stages = { phase1: "phase 1 is open", phase2: "phase 2 is open", finalized: "finalized" };
   const lines = [
