@@ -143,7 +143,47 @@ export class GrpcClient {
     yield* this.#answers(stream, method);
   }
 
-  #open(path: string): ClientHttp2Stream {
+  /**
+   * Sends the requests as they come, without a time limit, until the server or the signal ends it.
+   * @yields the answers
+   * @throws GrpcError as `call`
+   */
+  async *stream<Request, Response>(
+    method: GrpcMethod<Request, Response>,
+    call: {
+      readonly requests: AsyncIterable<Request> | Iterable<Request>;
+      readonly signal: AbortSignal;
+      /** Headers of this call alone. */
+      readonly metadata?: Readonly<Record<string, string>>;
+    },
+  ): AsyncGenerator<Response> {
+    const { requests, signal, metadata } = call;
+    const stream = this.#open(method.path, metadata);
+    const cancel = (): void => {
+      stream.close(constants.NGHTTP2_CANCEL);
+      stream.destroy();
+    };
+    const send = async (): Promise<void> => {
+      for await (const request of requests) {
+        if (stream.destroyed) return;
+        const frame = framed(method.request.encode(request));
+        await new Promise((resolve) => {
+          stream.write(frame, resolve);
+        });
+      }
+      stream.end();
+    };
+    signal.addEventListener("abort", cancel);
+    if (signal.aborted) cancel();
+    else send().catch(cancel);
+    try {
+      yield* this.#answers(stream, method);
+    } finally {
+      signal.removeEventListener("abort", cancel);
+    }
+  }
+
+  #open(path: string, metadata?: Readonly<Record<string, string>>): ClientHttp2Stream {
     if (this.isClosed) throw this.#stopped();
     return this.#session.request({
       ":method": "POST",
@@ -151,6 +191,7 @@ export class GrpcClient {
       "content-type": "application/grpc",
       te: "trailers",
       ...this.#metadata,
+      ...metadata,
       ...(this.token === undefined ? {} : { token: this.token }),
     });
   }

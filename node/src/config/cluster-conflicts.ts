@@ -1,7 +1,7 @@
 /** What contradicts itself in the section on the cluster. */
 import type { ClusterConfig, Config } from "./config.ts";
 import type { Mistake } from "./config-error.ts";
-import type { TcpAddress } from "./values.ts";
+import { textFromTcpAddress, type TcpAddress } from "./values.ts";
 
 /** Where a node listens for its cluster, by the settings that say so. */
 export function clusterListeners(
@@ -9,7 +9,11 @@ export function clusterListeners(
 ): readonly (readonly [key: string, address: TcpAddress])[] {
   const { engine, listen, peerListen, etcd } = cluster;
   if (engine === "etcd") {
-    return etcd.idsListen === undefined ? [] : [["cluster.ids_laddr", etcd.idsListen]];
+    const { idsListen, proxyListen } = etcd;
+    return [
+      ...(idsListen === undefined ? [] : [["cluster.ids_laddr", idsListen] as const]),
+      ...(proxyListen === undefined ? [] : [["cluster.proxy_laddr", proxyListen] as const]),
+    ];
   }
   if (listen === undefined) return [];
   return [
@@ -33,8 +37,8 @@ type Conflict = Omit<Mistake, "code" | "file">;
 function* modeConflicts({ general: { mode }, cluster, rollup }: Config): Generator<Conflict> {
   if (mode === "network") return;
   const named = { key: "mode", value: JSON.stringify(mode) };
-  if (cluster.engine !== "embedded" || cluster.listen === undefined) {
-    const remedy = 'write cluster.engine = "embedded", and an address as cluster.laddr';
+  if ((cluster.engine === "etcd" ? cluster.etcd.proxyListen : cluster.listen) === undefined) {
+    const remedy = `write an address as cluster.${cluster.engine === "etcd" ? "proxy_" : ""}laddr`;
     yield { ...named, problem: "runs only a cluster, and this node has none", remedy };
   }
   if (rollup.isSequencer) {
@@ -63,6 +67,14 @@ function* engineConflicts({ engine, etcd }: ClusterConfig): Generator<Conflict> 
   const { endpoints, caFile, certFile, keyFile } = etcd;
   const value = JSON.stringify(endpoints);
   if (engine === "embedded") {
+    if (etcd.proxyListen !== undefined) {
+      yield {
+        key: "cluster.proxy_laddr",
+        value: JSON.stringify(textFromTcpAddress(etcd.proxyListen)),
+        problem: 'proxies an external etcd, but with cluster.engine = "embedded" there is none',
+        remedy: "leave it empty: the data port is cluster.laddr",
+      };
+    }
     if (endpoints.length === 0) return;
     yield {
       key: "cluster.endpoints",

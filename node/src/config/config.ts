@@ -130,6 +130,15 @@ export interface EtcdConfig {
   /** What every key of the node itself begins with. */
   readonly prefix: string;
   readonly idsListen: TcpAddress | undefined;
+  /** The data port, which proxies etcd and enforces locks. */
+  readonly proxyListen: TcpAddress | undefined;
+  /** As etcd's own `--max-txn-ops` and `--max-request-bytes`. */
+  readonly txnOpsMax: number;
+  readonly requestBytesMax: number;
+  /** Of the sign record, with failover. */
+  readonly signPrefix: string;
+  readonly signUser: string;
+  readonly signPasswordFile: string;
   readonly caFile: string;
   readonly certFile: string;
   readonly keyFile: string;

@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
 import { ok, refused, type Result } from "@pyralog/chain/base";
 import type { Config, EtcdConfig } from "./config.ts";
-import type { Mistake } from "./config-error.ts";
+import { ConfigError, type Mistake } from "./config-error.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
 
 export interface EtcdAccess {
@@ -17,6 +17,24 @@ export interface EtcdAccess {
   readonly prefix: string;
   readonly tls: EtcdCertificates;
   readonly user: EtcdUser | undefined;
+}
+
+/** How the node reaches the sign record, with failover. @throws ConfigError */
+export function loadSignAccess({ cluster, paths }: Config, access: EtcdAccess): EtcdAccess {
+  const { signUser: name, signPasswordFile, signPrefix: prefix } = cluster.etcd;
+  if (name === "") return { ...access, prefix, user: undefined };
+  const key = "cluster.etcd_sign_password_file";
+  const written = contentOf(key, signPasswordFile);
+  const password = written.kind === "ok" ? firstLineOf(written.value) : "";
+  if (password !== "") return { ...access, prefix, user: { name, password } };
+  const remedy = `name a file whose first line is the password of ${name}`;
+  const empty = { key, value: signPasswordFile, problem: "holds no password", remedy };
+  const found = written.kind === "ok" ? empty : written.error;
+  throw new ConfigError([{ code: "KEY_FILE_INVALID", file: paths.configToml, ...found }]);
+}
+
+function firstLineOf(text: string | undefined): string {
+  return text?.replace(/^\uFEFF/, "").split(/\r?\n/)[0] ?? "";
 }
 
 /** PEM, each: who signed etcd's certificates, and what this node shows of itself. */
@@ -107,7 +125,7 @@ function userOf(named: EtcdConfig, environment: Environment): Result<EtcdUser | 
   const { user: name, passwordFile } = named;
   const written = contentOf("cluster.etcd_password_file", passwordFile);
   if (written.kind === "refused") return written;
-  const password = environment[etcdPasswordVariable] ?? written.value?.split(/\r?\n/)[0] ?? "";
+  const password = environment[etcdPasswordVariable] ?? firstLineOf(written.value);
   if (name !== "" && password !== "") return ok({ name, password });
   if (name === "" && password === "") return ok(undefined);
   return refused({

@@ -1,7 +1,7 @@
 /** Settings of an etcd that runs elsewhere and keeps the cluster's data, for the engine `etcd`. */
 import { ok, refused, type Result } from "@pyralog/chain/base";
 import type { EtcdConfig } from "./config.ts";
-import { text, texts, type Place, type ReadSetting } from "./setting.ts";
+import { count, text, texts, type Place, type ReadSetting } from "./setting.ts";
 import { tcpAddressFromText, tcpAddressOrNoneFromText, textFromTcpAddress } from "./values.ts";
 
 /** No setting: those can be arguments, which every user of the machine can read. */
@@ -10,10 +10,42 @@ export const etcdPasswordVariable = "PYRALOG_CLUSTER_ETCD_PASSWORD";
 const exampleUrl = "http://127.0.0.1:2379";
 
 export function etcdSettings(read: ReadSetting, place: Place): EtcdConfig {
-  return { ...whereItIs(read, place), ...whoAsks(read, place) };
+  return { ...whereItIs(read, place), ...whoAsks(read, place), ...limitsOf(read, place) };
 }
 
-type Whereabouts = Pick<EtcdConfig, "endpoints" | "prefix" | "idsListen">;
+type Limits = Pick<EtcdConfig, "txnOpsMax" | "requestBytesMax">;
+
+function limitsOf(read: ReadSetting, place: Place): Limits {
+  return {
+    txnOpsMax: read(
+      place,
+      count("etcd_max_txn_ops", {
+        initial: 128,
+        about: "The external etcd's --max-txn-ops, or less.",
+        min: 8,
+        max: 100_000,
+      }),
+    ),
+    requestBytesMax: read(
+      place,
+      count("etcd_max_request_bytes", {
+        initial: 1_572_864,
+        about: "The external etcd's --max-request-bytes, or less.",
+        min: 64 * 1024,
+        max: 32 * 1024 * 1024,
+      }),
+    ),
+  };
+}
+
+function prefixFromText(written: string): Result<string, string> {
+  return /^[!-~]{0,200}\/$/.test(written) ? ok(written) : refused("is no beginning of keys");
+}
+
+type Whereabouts = Pick<
+  EtcdConfig,
+  "endpoints" | "prefix" | "signPrefix" | "idsListen" | "proxyListen"
+>;
 
 function whereItIs(read: ReadSetting, place: Place): Whereabouts {
   return {
@@ -32,8 +64,25 @@ function whereItIs(read: ReadSetting, place: Place): Whereabouts {
         initial: "/pyralog/",
         about: "Prefix of the node's own keys in the external etcd; unique per cluster.",
         wanted: 'write a text that ends with a slash, such as "/pyralog/"',
-        parse: (written) =>
-          /^[!-~]{0,200}\/$/.test(written) ? ok(written) : refused("is no beginning of keys"),
+        parse: prefixFromText,
+      }),
+    ),
+    signPrefix: read(
+      place,
+      text("etcd_sign_prefix", {
+        initial: "/pyralog-sign/",
+        about: "Prefix of the sign record in the external etcd, with failover.",
+        wanted: 'write a text that ends with a slash, such as "/pyralog-sign/"',
+        parse: prefixFromText,
+      }),
+    ),
+    proxyListen: read(
+      place,
+      text("proxy_laddr", {
+        initial: "",
+        about: "Data port that proxies the external etcd and enforces locks; empty disables it.",
+        wanted: 'write an address such as "tcp://127.0.0.1:2389", or "" for none',
+        parse: tcpAddressOrNoneFromText,
       }),
     ),
     idsListen: read(
@@ -48,7 +97,7 @@ function whereItIs(read: ReadSetting, place: Place): Whereabouts {
   };
 }
 
-function whoAsks(read: ReadSetting, place: Place): Omit<EtcdConfig, keyof Whereabouts> {
+function whoAsks(read: ReadSetting, place: Place): Omit<EtcdConfig, keyof (Whereabouts & Limits)> {
   const path = (name: string, about: string): string =>
     read(place, text(name, { initial: "", about, wanted: "write a path, or nothing", parse: ok }));
   return {
@@ -71,6 +120,16 @@ function whoAsks(read: ReadSetting, place: Place): Omit<EtcdConfig, keyof Wherea
       "etcd_password_file",
       `A file whose first line is the password; ${etcdPasswordVariable} can replace it.`,
     ),
+    signUser: read(
+      place,
+      text("etcd_sign_user", {
+        initial: "",
+        about: "The sign record's own user in the external etcd, with failover.",
+        wanted: "write a name, or nothing",
+        parse: ok,
+      }),
+    ),
+    signPasswordFile: path("etcd_sign_password_file", "A file whose first line is its password."),
   };
 }
 

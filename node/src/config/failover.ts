@@ -5,7 +5,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { ConfigError } from "./config-error.ts";
-import type { Config } from "./config.ts";
+import type { Config, EtcdConfig } from "./config.ts";
 import { homePaths } from "./home.ts";
 import { jsonText, loadKeyFile } from "./key-file.ts";
 import type { TcpAddress } from "./values.ts";
@@ -53,14 +53,24 @@ export function failoverAddress<Address extends TcpAddress>(
   return { ...address, port: address.port + portOffset };
 }
 
+function signAccessConflict(etcd: EtcdConfig): string | undefined {
+  const { prefix, signPrefix, user, signUser } = etcd;
+  if (prefix.startsWith(signPrefix) || signPrefix.startsWith(prefix)) {
+    return "the sign record needs a prefix of its own; change cluster.etcd_sign_prefix";
+  }
+  if (user === "" || (signUser !== "" && signUser !== user)) return undefined;
+  return (
+    `the sign record needs an etcd user of its own, with readwrite on ${signPrefix} alone; ` +
+    "name it as cluster.etcd_sign_user, with a cluster.etcd_sign_password_file"
+  );
+}
+
 /** Why a node with these settings cannot take part in failover, if so. */
 export function failoverConflict(config: Config, failover: Failover): string | undefined {
   const { engine, listen, peerListen, members } = config.cluster;
-  if (engine !== "embedded" || listen === undefined) {
-    return (
-      "failover follows the members of the node's own cluster, so it needs " +
-      'cluster.engine = "embedded" and a cluster.laddr'
-    );
+  if (engine === "etcd") return signAccessConflict(config.cluster.etcd);
+  if (listen === undefined) {
+    return "failover follows the members of the node's own cluster, so it needs a cluster.laddr";
   }
   const { port } = failoverAddress(peerListen, failover);
   const own = [listen, config.p2p.listen, config.rpc.listen, config.ethereum.listen];

@@ -38,6 +38,7 @@ export { clusterListeners } from "./cluster-conflicts.ts";
 export { isClusterUntouched } from "./cluster-settings.ts";
 export { createHome, type NewHome } from "./create-home.ts";
 export type { EtcdAccess } from "./etcd-access.ts";
+export { loadSignAccess } from "./etcd-access.ts";
 export { textFromEndpoints } from "./etcd-settings.ts";
 export { isExplorerUntouched, type Audience, type ExplorerConfig } from "./explorer-settings.ts";
 export { isEthereumUntouched } from "./ethereum-settings.ts";

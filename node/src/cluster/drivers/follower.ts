@@ -1,11 +1,15 @@
 /** What a member offers to whoever brings the chain's decisions into its log. */
+import type { etcd } from "@pyralog/chain/codec";
 import type { Log } from "#ports";
-import type { Group } from "./group.ts";
+import type { Answer } from "./proposals.ts";
 import type { SavedState } from "./saved-state.ts";
 
 export interface FollowerParts {
-  readonly group: Group;
-  readonly state: SavedState;
+  readonly group: {
+    readonly status: { readonly role: string; readonly hardState: { readonly term: number } };
+    order(request: { readonly chainHeight: etcd.ChainHeight }): Promise<Answer>;
+  };
+  readonly state: Pick<SavedState, "machine">;
   readonly log: Log;
   readonly failed: (error: unknown) => void;
 }

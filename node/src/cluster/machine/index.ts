@@ -13,9 +13,16 @@ export type {
 } from "./backend.ts";
 export { bulkLimits, checkBulkBatch } from "./bulk-writes.ts";
 export { restoredNote } from "./cross-cluster/backlog.ts";
+export { checkPartRequest, type Evaluation } from "./cross-cluster/check-part.ts";
 export type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
-export { lockedKeys, type DoubtReason, type InDoubt } from "./cross-cluster/in-doubt.ts";
+export {
+  lockedKeys,
+  lockedRanges,
+  type DoubtReason,
+  type InDoubt,
+} from "./cross-cluster/in-doubt.ts";
 export { decision, type PreparedPart } from "./cross-cluster/prepared-part.ts";
+export { heldRanges, writtenRanges } from "./cross-cluster/written-ranges.ts";
 export { KeyValueMachine } from "./machine.ts";
 export { clusterIdOf, memberIdOf, Members, peerFromUrl, peerUrl } from "./members.ts";
 export { reservedIdsFromEntry, reservedIdsKey } from "./reserved-ids.ts";

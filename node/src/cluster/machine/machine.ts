@@ -14,7 +14,7 @@ import {
 } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
-import { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
+import { CrossClusterState, type ExternalKeys } from "./cross-cluster/cross-cluster-state.ts";
 import {
   Alarms,
   checkPut,
@@ -64,6 +64,8 @@ const whole = (request: Partial<Request>): Request => ({ ...noRequest, ...reques
 
 export interface MachineOptions {
   readonly committed: CommittedValues;
+  /** With an external etcd, whose changes the caller writes to the keyspace itself. */
+  readonly external?: (keyspace: Keyspace) => ExternalKeys;
 }
 
 interface Entry {
@@ -100,7 +102,7 @@ export class KeyValueMachine {
   #isSaving = false;
   #successor: KeyValueMachine | undefined;
 
-  constructor({ committed }: MachineOptions) {
+  constructor({ committed, external }: MachineOptions) {
     this.#versions = new Versions(committed);
     this.#watches = new Watches(this.#versions);
     this.leases = new Lessor({ store: this.#notes, ttlMin: leaseTtlMin });
@@ -113,6 +115,7 @@ export class KeyValueMachine {
     this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
     this.auth = new Auth(this.#notes);
     this.across = new CrossClusterState({
+      external: external?.(this.#keyspace),
       store: this.#notes,
       keyspace: this.#keyspace,
       refusalOf: (request) => this.alarms.refusalOf(request),

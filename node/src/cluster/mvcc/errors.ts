@@ -137,6 +137,10 @@ const refusals = {
   ),
   ACCOUNT_INVALID: refusal(invalidArgument, "an account of the chain has 20 bytes"),
 
+  ENGINE_UNSUPPORTED: refusal(failedPrecondition, 'not supported with cluster.engine = "etcd"'),
+  /** Of an external etcd: the detail says what the operator has to change there. */
+  ENGINE_REFUSED: refusal(failedPrecondition, "the external etcd refuses this node"),
+
   REPLICATION_OFF: refusal(
     failedPrecondition,
     "replica: this node does not replicate; it needs the built-in store and federation.laddr",

@@ -53,11 +53,12 @@ export {
   replicaKeyPrefix,
   stateKey,
   tableKeyBytesMax,
+  versionKey,
 } from "./table-keys.ts";
 export { decodeState, encodeState } from "./table-state.ts";
 export { touchedKeys } from "./touched-keys.ts";
 export { isReadOnly, transact } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
-export { spanOf } from "./version-records.ts";
+export { recordsIn, spanOf } from "./version-records.ts";
 export { keysPerStep, Versions } from "./versions.ts";
 export { Watches, type Watcher } from "./watches.ts";

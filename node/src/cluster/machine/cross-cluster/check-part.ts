@@ -35,6 +35,9 @@ import { heldRanges, readRanges } from "./written-ranges.ts";
  * - `compare`: a condition does not hold.
  * - `missing`: a lease or a key that a write needs is not there.
  * - `reads`: what it reads is gone, or too much for an answer.
+ * Only with an external etcd:
+ * - `limits`: its writes exceed etcd's request size or operations per transaction.
+ * - `lease`: it would lock a key with a lease, which etcd deletes whether it is locked or not.
  */
 export type PartRefusal =
   | "malformed"
@@ -47,7 +50,17 @@ export type PartRefusal =
   | "keys"
   | "compare"
   | "missing"
-  | "reads";
+  | "reads"
+  | "limits"
+  | "lease";
+
+/** What an external etcd answered about the keys of a part. */
+export interface Evaluation {
+  /** A `PartRefusal`, or empty. */
+  readonly refusal: string;
+  readonly keysHeld: number;
+  readonly reads: etcd.TxnResponse | undefined;
+}
 
 export interface CheckedPart {
   readonly txn: etcd.TxnRequest;
@@ -64,19 +77,42 @@ export interface CheckedPart {
 /** What it reads, as it is before the transaction; or why not. */
 export function checkPart(judged: CheckedPart): Result<etcd.TxnResponse, PartRefusal> {
   const { txn, keyspace } = judged;
-  if (checkTxnRequest(txn) !== undefined) return refused("malformed");
-  if (!isPlain(txn)) return refused("unsupported");
-  if (checkGrants(judged) !== undefined) return refused("permission");
-  const ranges = heldRanges(txn);
-  const isHeld = [...ranges, ...readRanges(txn)].some((range) => judged.holds.touches(range));
-  if (isHeld) return refused("held");
-  if (keysIn(keyspace, ranges) > judged.keysLeft) return refused("keys");
+  const refusal = checkAdmission(judged);
+  if (refusal !== undefined) return refused(refusal);
+  if (keysIn(keyspace, heldRanges(txn)) > judged.keysLeft) return refused("keys");
   if (!txn.compare.every((compare) => holds(keyspace, compare))) return refused("compare");
   const isMissing = txn.success.some(
     ({ requestPut }) =>
       requestPut !== undefined && checkPutInside(keyspace, requestPut) !== undefined,
   );
   return isMissing ? refused("missing") : readPart(judged);
+}
+
+/** As `checkPart`, for keys that are in an external etcd. */
+export function checkEvaluatedPart(
+  judged: CheckedPart,
+  { refusal, keysHeld, reads }: Evaluation,
+): Result<etcd.TxnResponse, string> {
+  const first = checkAdmission(judged) ?? (keysHeld > judged.keysLeft ? "keys" : refusal);
+  if (first !== "" || reads === undefined) return refused(first);
+  const { length } = etcd.txnResponseWire.encode(reads);
+  return length > judged.readsBytesMax ? refused("reads") : ok(reads);
+}
+
+function checkAdmission(judged: CheckedPart): PartRefusal | undefined {
+  const { txn, holds: locks } = judged;
+  const isHeld = (): boolean =>
+    [...heldRanges(txn), ...readRanges(txn)].some((range) => locks.touches(range));
+  return checkPartRequest(judged) ?? (isHeld() ? "held" : undefined);
+}
+
+type Requested = Pick<CheckedPart, "txn" | "account" | "grants" | "keyspace">;
+
+/** The checks that depend on neither values nor locks. */
+export function checkPartRequest(requested: Requested): PartRefusal | undefined {
+  if (checkTxnRequest(requested.txn) !== undefined) return "malformed";
+  if (!isPlain(requested.txn)) return "unsupported";
+  return checkGrants(requested) === undefined ? undefined : "permission";
 }
 
 /** How many keys count as held; a range without keys counts as one. */
@@ -100,7 +136,7 @@ function isPlain({ success, failure }: etcd.TxnRequest): boolean {
   );
 }
 
-function checkGrants({ txn, account, grants, keyspace }: CheckedPart): ClusterError | undefined {
+function checkGrants({ txn, account, grants, keyspace }: Requested): ClusterError | undefined {
   const keysOfLease = (id: bigint): readonly Uint8Array[] => keyspace.leases.keysOf(id);
   return checkTxnAccess({ access: grants.accessOf(account), who: nobody, keysOfLease }, txn);
 }

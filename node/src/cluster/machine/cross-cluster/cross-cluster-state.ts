@@ -18,7 +18,7 @@ import { carryOut, deleteName } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
 import { KeyLocks } from "./key-locks.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
-import { checkPart, keysIn } from "./check-part.ts";
+import { checkEvaluatedPart, checkPart, keysIn, type Evaluation } from "./check-part.ts";
 import { decision, preparedPartWire, type PreparedPart } from "./prepared-part.ts";
 import { heldRanges, writtenRanges } from "./written-ranges.ts";
 
@@ -29,7 +29,15 @@ const numberBytes = 8;
 /** For entries of earlier releases, and for parts whose reads are not sent to the chain. */
 const readsBytesDefault = 16_000;
 
+/** Stands in for the keyspace where an external etcd has the keys. */
+export interface ExternalKeys {
+  evaluationOf(id: bigint): Evaluation;
+  /** The part is committed, and its writes are due. */
+  carryOut(txn: etcd.TxnRequest): void;
+}
+
 interface Parts {
+  readonly external?: ExternalKeys | undefined;
   readonly store: MachineStore;
   readonly keyspace: Keyspace;
   /** Why the cluster takes no such write now, whoever asks. */
@@ -47,13 +55,15 @@ export class CrossClusterState {
   readonly #refusalOf: Parts["refusalOf"];
   readonly #isLockable: Parts["isLockable"];
   readonly #endRevision: Parts["endRevision"];
+  readonly #external: ExternalKeys | undefined;
   readonly #holds = new KeyLocks();
   /** The locks of in-doubt transactions, which stop linearizable reads too. */
   readonly #doubts = new KeyLocks();
   readonly #backlog: Backlog;
   readonly #prepared = new Map<bigint, PreparedPart>();
 
-  constructor({ store, keyspace, refusalOf, isLockable, endRevision }: Parts) {
+  constructor({ store, keyspace, refusalOf, isLockable, endRevision, external }: Parts) {
+    this.#external = external;
     this.#isLockable = isLockable;
     this.#store = store;
     this.#keyspace = keyspace;
@@ -210,12 +220,18 @@ export class CrossClusterState {
     }
   }
 
-  #applyNews(news: etcd.ChainHeight): boolean {
-    if (news.height <= (this.height ?? 0n)) return false;
+  /** What a height says of earlier transactions. Applying it again changes nothing. */
+  applyOutcomes(news: etcd.ChainHeight): void {
+    if (news.height <= (this.height ?? 0n)) return;
     for (const answer of news.answers) this.#follow(answer);
     for (const { id } of news.forgotten) this.#forget(id);
     for (const part of news.missed) this.#miss(part);
     for (const outcome of news.outcomes) this.#end(outcome);
+  }
+
+  #applyNews(news: etcd.ChainHeight): boolean {
+    if (news.height <= (this.height ?? 0n)) return false;
+    this.applyOutcomes(news);
     // What ended in the height that brought it needs no answer.
     const ended = new Set(news.outcomes.map(({ id }) => id));
     for (const part of news.parts) if (!ended.has(part.id)) this.#prepare(part, news);
@@ -276,7 +292,10 @@ export class CrossClusterState {
     this.#doubts.free(id);
     this.#holds.free(id);
     const { txn } = prepared.part;
-    if (isCommitted && txn !== undefined) carryOut(this.#keyspace, txn);
+    if (isCommitted && txn !== undefined) {
+      if (this.#external === undefined) carryOut(this.#keyspace, txn);
+      else this.#external.carryOut(txn);
+    }
     this.#prepared.delete(id);
     this.#store.delete(nameOf(id));
   }
@@ -302,7 +321,7 @@ export class CrossClusterState {
     if (isFull) return no("space");
     if (!this.#isLockable(txn)) return no("replica");
     const limits = part.replyKey.length > 0 ? height.answerLimits : undefined;
-    const judged = checkPart({
+    const checked = {
       txn,
       account,
       keyspace: this.#keyspace,
@@ -310,10 +329,12 @@ export class CrossClusterState {
       holds: this.#holds,
       keysLeft: height.accountKeysMax - this.#keysHeldBy(account),
       readsBytesMax: limits?.readsBytesMax ?? readsBytesDefault,
-    });
+    };
+    const evaluation = this.#external?.evaluationOf(part.id);
+    const judged = evaluation ? checkEvaluatedPart(checked, evaluation) : checkPart(checked);
     if (judged.kind === "refused") return no(judged.error);
     if (deadline - height.height > height.deadlineHeightsMax) return no("deadline");
-    const keysHeld = keysIn(this.#keyspace, heldRanges(txn));
+    const keysHeld = evaluation?.keysHeld ?? keysIn(this.#keyspace, heldRanges(txn));
     return { isYes: true, reason: "", reads: judged.value, keysHeld };
   }
 
