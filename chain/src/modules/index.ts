@@ -23,4 +23,15 @@ export {
   type HeightNews,
 } from "./cross-cluster/index.ts";
 export { createNetworkModule, identityKeeper } from "./network/index.ts";
+export {
+  createStorageModule,
+  dealStatusName,
+  dealUrlFault,
+  hasDealEnded,
+  storageKeys,
+  storageLimits,
+  storagePrefix,
+  storageReplica,
+  storageWires,
+} from "./storage/index.ts";
 export { createUpgradeModule, upgradeKeeper, upgradeWires } from "./upgrade/index.ts";

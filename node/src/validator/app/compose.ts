@@ -14,6 +14,7 @@ import {
   createAuthModule,
   createConsensusModule,
   createNetworkModule,
+  createStorageModule,
   createUpgradeModule,
   identityKeeper,
   upgradeKeeper,
@@ -87,6 +88,7 @@ const lines: readonly Line[] = [
     create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
   { name: "rollup", version: 1, create: ({ rollup }) => createRollupModule(rollup) },
+  { name: "storage", version: 1, create: ({ across }) => createStorageModule(across) },
   { name: "compute", version: 1, create: ({ compute }) => createComputeModule(compute) },
   { name: "privatecontracts", version: 1, create: createPrivateContractsModule },
 ];
@@ -140,6 +142,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   [
     "proofs",
     new Map([
+      ["storage", 1],
       ["compute", 1],
       ["privatecontracts", 1],
     ]),

@@ -1,0 +1,25 @@
+/** The rules of every storage deal. They are part of execution: a change needs an upgrade. */
+export const storageLimits = Object.freeze({
+  chunkBytes: 512,
+  segmentChunksMax: 1024,
+  segmentsMax: 2048,
+  /** Chunks that one audit asks for. */
+  samples: 32,
+  /** In a row; the last one forfeits the collateral. */
+  missesMax: 3,
+  auditsMax: 10_000,
+  periodSecondsMax: 30 * 86_400,
+  offerSeconds: 86_400,
+  /** A link and a proof each have one period, at most so long, and always so many blocks. */
+  windowSecondsMax: 600,
+  windowBlocks: 10,
+  urlBytesMax: 256,
+  /** Deals that a block looks at; the others wait, which costs nobody an audit. */
+  stepsPerBlockMax: 64,
+});
+
+export const storageGas = Object.freeze({
+  hash: 30,
+  /** Paid on acceptance, for the work that blocks will do. */
+  audit: 300,
+});
