@@ -65,6 +65,15 @@ export class ChainGateway {
     return this.#parts.agentKey.account.secretKey;
   }
 
+  get accountKey(): AgentKeys["account"] {
+    return this.#parts.agentKey.account;
+  }
+
+  /** Empty until the registry names the agent. */
+  get operator(): string {
+    return this.#operator;
+  }
+
   /** Returns the way to end it. */
   open(tell: (call: ChainCall) => void): () => void {
     let looked: bigint | undefined;

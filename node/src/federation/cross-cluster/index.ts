@@ -3,8 +3,9 @@
  * is pure; the rest follows the chain, sends votes and reports in-doubt transactions.
  */
 export { AgentAccount, type AgentParts } from "./agent-account.ts";
+export { allPages } from "./all-pages.ts";
 export type { DueAnswer } from "./answer-batches.ts";
-export { createAsking } from "./ask-application.ts";
+export { createAsking, type AskApplication } from "./ask-application.ts";
 export { followChain, type ChainLink } from "./chain-follower.ts";
 export { ChainGateway, type ChainGatewayParts } from "./chain-gateway.ts";
 export type { ChainCall, ChainRequest } from "./chain-messages.ts";

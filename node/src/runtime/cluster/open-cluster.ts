@@ -11,6 +11,8 @@ import { startDiscovery } from "../federation/start-discovery.ts";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { MetricsRegistry } from "../metrics/metrics.ts";
 import { openChainGateway } from "../open-chain-gateway.ts";
+import { ClusterReader } from "../storage/cluster-reader.ts";
+import { answerAudits } from "../storage/open-storage.ts";
 import type { ClusterSource } from "./describe-cluster.ts";
 import { startCluster } from "./start-cluster.ts";
 
@@ -77,6 +79,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     chain === undefined
       ? undefined
       : endorseNode(side.crypto, { agentSecret: chain.agentSecret, chainId, node: nodeKey.peerId });
+  const reader = new ClusterReader();
   const cluster = await startCluster({
     setup,
     federation: federationOrderOf(config, { chainId, endorsement }),
@@ -86,12 +89,16 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     chain,
     inDoubt,
     explorer,
+    reader,
     metrics: run.metrics,
     membersChanged: (view) => failover?.followCluster(view),
     entry: run.outer.clusterEntry,
     failed,
   });
   run.closing.unshift(() => cluster.stop());
+  if (chain === undefined) return;
+  const endAudits = answerAudits({ ...gateway, gateway: chain, reader });
+  run.closing.unshift(() => Promise.resolve(endAudits()));
 }
 
 async function discoverPeers(run: Run, { crypto, wire }: ChainSide): Promise<void> {

@@ -26,6 +26,7 @@ import {
 } from "#io";
 import type { Disk, Table } from "#ports";
 import { startFederation } from "../federation/cluster-federation.ts";
+import { answerRead } from "../storage/answer-read.ts";
 import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
 import { describeCluster } from "./describe-cluster.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
@@ -65,6 +66,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     if (call.kind === "links") links.set(call.conditions);
     else if (call.kind === "stop") void stop();
     else if (call.kind === "describe") tell({ kind: "described", description: describe() });
+    else if (call.kind === "read") tell(answerRead(call, member));
     else chain.hear(call);
   });
   const table = await openTable(`${directory}/data.db`, { log, bufferBytes });

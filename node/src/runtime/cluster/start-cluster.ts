@@ -8,6 +8,7 @@ import type { MetricsRegistry } from "../metrics/metrics.ts";
 import type { LinkControl, LogOptions } from "#io";
 import type { Discovered, ObservedWire } from "#ports";
 import type { FederationOrder } from "../federation/federation-order.ts";
+import type { ClusterReader } from "../storage/cluster-reader.ts";
 import type { ClusterDescription, ClusterSource } from "./describe-cluster.ts";
 import {
   errorFromPortable,
@@ -31,6 +32,7 @@ interface Parts {
   readonly chain: ChainGateway | undefined;
   readonly inDoubt: InDoubtCount;
   readonly explorer: ClusterSource;
+  readonly reader?: ClusterReader;
   readonly metrics: Pick<MetricsRegistry, "relay">;
   readonly membersChanged?: (view: ClusterView) => void;
   /** What the thread runs, if not the usual. */
@@ -67,11 +69,13 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
       if (news.kind === "metrics") return parts.metrics.relay(news.text);
       if (news.kind === "peers") return suggest(news.discovered);
       if (news.kind === "described") return undefined;
+      if (news.kind === "read") return parts.reader?.hear(news);
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);
       thread.once("exit", () => unfollow?.());
       if (parts.setup.etcd === undefined) parts.explorer.describe = () => describe(thread);
+      parts.reader?.connect(call);
       isOpen = true;
       resolve({ stop });
     });

@@ -8,6 +8,7 @@ import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
 import type { ClusterView } from "#federation/sign-group";
 import type { ClusterDescription } from "./describe-cluster.ts";
 import type { FederationOrder } from "../federation/federation-order.ts";
+import type { ReadAnswer, ReadCall } from "../storage/cluster-reader.ts";
 
 export interface ClusterOrder {
   readonly config: ClusterConfig;
@@ -36,6 +37,7 @@ export type ClusterCall =
   | { readonly kind: "stop" }
   | { readonly kind: "describe" }
   | { readonly kind: "links"; readonly conditions: LinkConditions }
+  | ReadCall
   | ChainCall;
 
 export type ClusterEvent =
@@ -45,6 +47,7 @@ export type ClusterEvent =
   | { readonly kind: "peers"; readonly discovered: Discovered }
   | { readonly kind: "members"; readonly view: ClusterView }
   | { readonly kind: "failed"; readonly error: PortableError }
+  | ReadAnswer
   | ChainRequest;
 
 /** An error keeps its class only within a thread. */

@@ -1,0 +1,12 @@
+import { bytesFromText } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { ClusterMember } from "#cluster/drivers";
+import type { ReadAnswer, ReadCall } from "./cluster-reader.ts";
+
+/** In the cluster's thread. */
+export function answerRead({ id, key }: ReadCall, member: ClusterMember): ReadAnswer {
+  const found = member.machine.first({ ...etcd.rangeRequestWire.empty(), key: bytesFromText(key) });
+  // A view would be cloned with all the memory behind it.
+  const value = found === undefined ? undefined : new Uint8Array(found.value);
+  return { kind: "read", id, value, isLeader: member.status().leader === member.header().memberId };
+}
