@@ -33,6 +33,22 @@ export function localEndpoints(home: string): ReadonlyMap<string, string> {
   return new Map(pairs);
 }
 
+/** Every node with a data port, cluster by cluster. */
+export function localNodes(
+  home: string,
+): readonly { readonly cluster: string; readonly etcd: string; readonly rpc: string }[] {
+  const listAt = (value: unknown, name: string): readonly unknown[] => {
+    const list = at(value, [name]);
+    return Array.isArray(list) ? list : [];
+  };
+  return listAt(networkIn(home), "clusters").flatMap((cluster) =>
+    listAt(cluster, "nodes").flatMap((node) => {
+      const [name, etcd, rpc] = [at(cluster, ["name"]), at(node, ["etcd"]), at(node, ["rpc"])];
+      return typeof etcd === "string" ? [{ cluster: String(name), etcd, rpc: String(rpc) }] : [];
+    }),
+  );
+}
+
 function networkIn(home: string): unknown {
   const path = join(home, "network.json");
   return existsSync(path) ? parseJson(readInputFile(path), path) : undefined;

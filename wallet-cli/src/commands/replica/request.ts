@@ -35,7 +35,7 @@ const sizes = {
   ]),
   example: "a size such as 500MB or 2GiB",
 };
-const durations = {
+export const durations = {
   units: new Map(Object.entries({ ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 })),
   example: "a duration such as 500ms, 30s, 5m, 12h or 7d",
 };
@@ -79,7 +79,7 @@ function chosen(
 }
 
 /** Zero, which keeps the limit as it is, if none is given. */
-function quantityFrom(
+export function quantityFrom(
   text: string | undefined,
   kind: { readonly units: ReadonlyMap<string, number>; readonly example: string },
 ): number {
