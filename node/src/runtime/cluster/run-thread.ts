@@ -66,7 +66,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     if (call.kind === "links") links.set(call.conditions);
     else if (call.kind === "stop") void stop();
     else if (call.kind === "describe") tell({ kind: "described", description: describe() });
-    else if (call.kind === "read") tell(answerRead(call, member));
+    else if (call.kind === "key") tell(answerRead(call, member));
     else chain.hear(call);
   });
   const table = await openTable(`${directory}/data.db`, { log, bufferBytes });

@@ -69,7 +69,7 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
       if (news.kind === "metrics") return parts.metrics.relay(news.text);
       if (news.kind === "peers") return suggest(news.discovered);
       if (news.kind === "described") return undefined;
-      if (news.kind === "read") return parts.reader?.hear(news);
+      if (news.kind === "key") return parts.reader?.hear(news);
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
       const unfollow = parts.chain?.open(call);

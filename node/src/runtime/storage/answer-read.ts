@@ -8,5 +8,5 @@ export function answerRead({ id, key }: ReadCall, member: ClusterMember): ReadAn
   const found = member.machine.first({ ...etcd.rangeRequestWire.empty(), key: bytesFromText(key) });
   // A view would be cloned with all the memory behind it.
   const value = found === undefined ? undefined : new Uint8Array(found.value);
-  return { kind: "read", id, value, isLeader: member.status().leader === member.header().memberId };
+  return { kind: "key", id, value, isLeader: member.status().leader === member.header().memberId };
 }

@@ -4,13 +4,13 @@ import type { ReadKey, Stored } from "#federation/storage";
 import { systemTimers } from "#io";
 
 export interface ReadCall {
-  readonly kind: "read";
+  readonly kind: "key";
   readonly id: number;
   readonly key: string;
 }
 
 export interface ReadAnswer extends Stored {
-  readonly kind: "read";
+  readonly kind: "key";
   readonly id: number;
 }
 
@@ -35,7 +35,7 @@ export class ClusterReader {
       };
       const cancel = systemTimers.after(answerMsMax, () => end(refused("the cluster is silent")));
       this.#waiting.set(id, end);
-      call({ kind: "read", id, key });
+      call({ kind: "key", id, key });
     });
   };
 
