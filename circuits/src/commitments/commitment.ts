@@ -69,7 +69,7 @@ export function saltOf(seed: Uint8Array, index: number): bigint {
  * Up to 30 bytes stand in the word behind their length, where a circuit reads them without a hash.
  * Longer ones are 31 bytes of SHA-256 behind a marker bit that no short word reaches.
  */
-function wordOf(bytes: Uint8Array): bigint {
+export function wordOf(bytes: Uint8Array): bigint {
   if (bytes.length <= packedBytesMax) return (BigInt(bytes.length) << 240n) | fromBigEndian(bytes);
   return (1n << 248n) | fromBigEndian(sha256(bytes).subarray(1));
 }

@@ -9,6 +9,7 @@ export {
   recordsMax,
   rootOf,
   saltOf,
+  wordOf,
   type DataRecord,
   type RecordOpening,
   type Scope,
