@@ -25,3 +25,15 @@ export async function searchTxs(
   }));
   return { rows, total: Number(answer.get("total_count").int64()) };
 }
+
+/**
+ * A query for the blocks up to `top` that hold more than `wanted` transactions, or for all of them.
+ * A search counts every match, so one over the whole chain would take ever longer.
+ */
+export async function latestQuery(top: bigint, wanted: number): Promise<string> {
+  for (let blocks = 16n; ; blocks *= 8n) {
+    const query = `tx.height>${top > blocks ? top - blocks : 0n} AND tx.height<=${top}`;
+    if (top <= blocks || (await searchTxs(query, { page: 1, size: 1 })).total > wanted)
+      return query;
+  }
+}

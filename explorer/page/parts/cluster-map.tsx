@@ -50,7 +50,10 @@ export function ClusterMap(): VNode {
         <p class="muted note">And {links.length - linksMax} more links.</p>
       )}
       {clusters.some(({ hasDetails }) => !hasDetails) && (
-        <p class="muted small note">Roles and links are shown only where operators share them.</p>
+        <p class="muted small note">
+          Names, roles and links are shown where operators share them (<code>explorer.details</code>
+          ).
+        </p>
       )}
     </>
   );

@@ -1,8 +1,8 @@
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import type { Described } from "../chain/describe.ts";
-import { txHeight } from "../chain/head.ts";
-import { searchTxs, type TxRow } from "../chain/search-txs.ts";
+import { height, txHeight } from "../chain/head.ts";
+import { latestQuery, searchTxs, type TxRow } from "../chain/search-txs.ts";
 import { counted } from "../format.ts";
 import { Badge, Pager, Table, type Column } from "./layout.tsx";
 import { BlockLink, TxLink, Words } from "./links.tsx";
@@ -14,24 +14,26 @@ const wordsMax = 240;
 const columns: readonly Column<Row>[] = [
   { name: "Hash", cell: ({ hash }) => <TxLink hash={hash} /> },
   { name: "What it does", look: "wide", cell: (row) => <Summary row={row} /> },
-  { name: "Block", look: "number extra", cell: ({ height }) => <BlockLink height={height} /> },
+  { name: "Block", look: "number extra", cell: (row) => <BlockLink height={row.height} /> },
 ];
 
-/** The transactions that match a query, the newest first. With `first`, only so many. */
-export function TxList(props: { query: string; empty: string; first?: number }): VNode {
+/** The transactions that match a query, or all, the newest first. With `first`, only so many. */
+export function TxList(props: { query?: string; empty: string; first?: number }): VNode {
   const { query, first } = props;
   const [page, setPage] = useState(1);
+  // New blocks move the first page only.
+  const top = useRef(0n);
   const size = first ?? 20;
   const loaded = useLoad(
     async () => {
-      const { rows, total } = await searchTxs(query, { page, size });
+      if (page === 1) top.current = height.value;
+      const asked = query ?? (await latestQuery(top.current, page * size));
+      const { rows, total } = await searchTxs(asked, { page, size });
       if (rows.length === 0) return { total, rows: [] };
       const { describeTx } = await import("../chain/describe.ts");
       return { total, rows: rows.map((row) => ({ ...row, ...describeTx(row) })) };
     },
-    first === undefined
-      ? { key: `${page} ${query}`, version: page === 1 && txHeight.value }
-      : { version: txHeight.value },
+    { key: `${page} ${query}`, version: page === 1 && txHeight.value },
   );
   return (
     <Await of={loaded}>
@@ -43,7 +45,7 @@ export function TxList(props: { query: string; empty: string; first?: number }):
               back={page > 1 && (() => setPage(page - 1))}
               next={page * size < total && (() => setPage(page + 1))}
             >
-              Page {page} of {counted(total, "transaction")}
+              Page {page} {query !== undefined && `· ${counted(total, "transaction")}`}
             </Pager>
           )}
         </>

@@ -22,7 +22,13 @@ export function CertificateCard(): VNode {
   return (
     <Card title="Finality certificate" aside={value && <VerdictBadge verdict={verdict} />}>
       {value === undefined && error === undefined && <Loading />}
-      {value === undefined && error !== undefined && <Empty>The node has none: {error}</Empty>}
+      {value === undefined && error !== undefined && (
+        <Empty>
+          {error.startsWith("unknown query path")
+            ? "This chain has no checkpoints yet. They begin with an upgrade."
+            : `No certificate: ${error.replace(/^rpc error: code = \w+ desc = (.*): [a-z ]+$/, "$1")}.`}
+        </Empty>
+      )}
       {value !== undefined && <Summary certificate={value} />}
       <VerdictNote verdict={verdict} />
       <Form class="form inline" submit={(field) => setWanted(field("height"))}>

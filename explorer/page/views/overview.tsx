@@ -74,11 +74,7 @@ function Chain({ clusters }: { clusters: VNode | false }): VNode {
           <BlockTable rows={blocks.slice(0, rowsShown)} isBrief />
         </Card>
         <Card title="Latest transactions" aside={<a href={href("txs")}>All transactions</a>}>
-          <TxList
-            query={`tx.height>=${heightWith(blocks)}`}
-            first={rowsShown}
-            empty="No transactions yet."
-          />
+          <TxList first={rowsShown} empty="No transactions yet." />
         </Card>
       </div>
     </>
@@ -121,10 +117,4 @@ function paceOf(newestFirst: readonly BlockRow[]): Pace {
     seconds: gaps.reduce((sum, gap) => sum + gap, 0),
     txs: later.reduce((sum, { txCount }) => sum + txCount, 0),
   };
-}
-
-/** From where on there are enough transactions, so that a busy chain is not searched whole. */
-function heightWith(blocks: readonly BlockRow[]): bigint {
-  let txs = 0;
-  return blocks.find(({ txCount }) => (txs += txCount) >= rowsShown)?.height ?? 1n;
 }

@@ -18,7 +18,7 @@ export function View({ argument }: { argument: string }): VNode {
     <>
       <Title text="Transactions" about="The newest first." />
       <Card>
-        <TxList query="tx.height>=1" empty="No transactions yet." />
+        <TxList empty="No transactions yet." />
       </Card>
     </>
   );

@@ -236,8 +236,11 @@ function signing(): void {
       await connects("MetaMask");
       await delegates("3");
       await votes("veto");
-      await visitor.open("txs");
+      await visitor.open(`accounts/${account("carol").hex}`);
       await visitor.sees("Delegates 3 PYR to c0");
+      await visitor.open("txs");
+      await visitor.sees("Votes veto on proposal 1");
+      await visitor.sees("Sends 1.5 PYR to");
     } finally {
       disconnect();
     }
