@@ -23,8 +23,10 @@ describe("the built page", () => {
 
   it("makes no code from text, which its CSP would refuse", () => {
     const names = readdirSync(join(folder, "assets"));
-    const isEvaluating = (name: string): boolean =>
-      /(?<![\w$.])(?:eval|Function)\(/.test(read(join("assets", name)));
-    assert.deepEqual(names.filter(isEvaluating), []);
+    const evaluation = /(?<![\w$.])(?:eval|Function)\(/;
+    assert.deepEqual(
+      names.filter((name) => evaluation.test(read(join("assets", name)))),
+      [],
+    );
   });
 });

@@ -29,9 +29,11 @@ export function describeChange(change: Change, messages: readonly Any[]): readon
       equalBytes(updateWire.decode(value).params, after),
   );
   if (update !== undefined) return parameterRows(change, update.typeUrl);
-  const shown = (value: Uint8Array): string =>
-    value.length === 0 ? "nothing" : plain(fieldsText(value));
-  return [{ what: module, before: shown(before), after: shown(after) }];
+  return [{ what: module, before: rawText(before), after: rawText(after) }];
+}
+
+function rawText(value: Uint8Array): string {
+  return value.length === 0 ? "nothing" : plain(fieldsText(value));
 }
 
 function balanceRow({ key, before, after }: Change): ChangeRow {

@@ -34,14 +34,7 @@ export function Editor(props: {
   return (
     <Card title={entry === undefined ? "New key" : "Edit key"}>
       <Form submit={save}>
-        {entry === undefined ? (
-          <label>
-            Key
-            <input class="mono" name="key" defaultValue={prefix} required autocomplete="off" />
-          </label>
-        ) : (
-          <code>{shown(entry.key, Infinity)}</code>
-        )}
+        <Key entry={entry} prefix={prefix} />
         <label>
           {text === undefined ? "Value, in base64" : "Value"}
           <textarea
@@ -66,6 +59,17 @@ export function Editor(props: {
         <Problem text={task.error} />
       </Form>
     </Card>
+  );
+}
+
+function Key({ entry, prefix }: { entry: Entry | undefined; prefix: string }): VNode {
+  return entry === undefined ? (
+    <label>
+      Key
+      <input class="mono" name="key" defaultValue={prefix} required autocomplete="off" />
+    </label>
+  ) : (
+    <code>{shown(entry.key, Infinity)}</code>
   );
 }
 

@@ -61,19 +61,25 @@ export function View(): VNode {
         <Problem text={task.error} />
       </Card>
       <CertificateCard key={changes} />
-      <Card title="What is checked">
-        <Facts
-          of={{
-            Headers:
-              "More than 2/3 of the voting power signed them, in a line from the pinned header.",
-            Balances: "A Merkle proof leads from each amount to the app hash of a verified header.",
-            Certificates:
-              "One BLS signature shows that more than 2/3 of the stake signed a header. The signers' keys and powers are proved like a balance.",
-            "Everything else":
-              "Transactions, stake, proposals and the map are as the node states them.",
-          }}
-        />
-      </Card>
+      <WhatIsChecked />
     </>
+  );
+}
+
+function WhatIsChecked(): VNode {
+  return (
+    <Card title="What is checked">
+      <Facts
+        of={{
+          Headers:
+            "More than 2/3 of the voting power signed them, in a line from the pinned header.",
+          Balances: "A Merkle proof leads from each amount to the app hash of a verified header.",
+          Certificates:
+            "One BLS signature shows that more than 2/3 of the stake signed a header. The signers' keys and powers are proved like a balance.",
+          "Everything else":
+            "Transactions, stake, proposals and the map are as the node states them.",
+        }}
+      />
+    </Card>
   );
 }

@@ -247,6 +247,10 @@ function signing(): void {
   });
 }
 
+function lower(value: Buffer): Buffer {
+  return Buffer.from(value.toString("latin1").replace("999", "111"), "latin1");
+}
+
 function proxied(): void {
   let proxy: Proxy;
   let misled: Visitor;
@@ -265,8 +269,7 @@ function proxied(): void {
   it("shows a failure for an altered balance, and for an altered proof", async () => {
     await misled.open(`accounts/${account("alice").address}`);
     await verdict("✓ Verified");
-    const lower = (value: Buffer): Buffer =>
-      Buffer.from(value.toString("latin1").replace("999", "111"), "latin1");
+
     proxy.alter = (asked, answer) => (/Balances/.test(asked) ? withValue(answer, lower) : answer);
     await misled.sees("The node states another balance than its proof shows.");
     await verdict("Verification failed");
@@ -290,6 +293,25 @@ function proxied(): void {
     }
   });
 
+  it("goes on from a header that it has verified when the node has pruned the pin", async () => {
+    proxy.alter = (_, answer) => answer;
+    const commit = await (await fetch(`${node().rpc}/commit?height=2`)).text();
+    await misled.types(
+      "Pin another header",
+      `2:${JSON.parse(commit).result.signed_header.commit.block_id.hash}`,
+    );
+    await misled.presses("Pin");
+    await misled.sees(/Header \d+ checks against the pinned header 2\./);
+    const pruned = {
+      jsonrpc: "2.0",
+      id: 1,
+      error: { code: -32_603, data: "height 2 is not available" },
+    };
+    proxy.alter = (asked, answer) => (/"height":"2"/.test(asked) ? JSON.stringify(pruned) : answer);
+    await misled.page.reload();
+    await misled.sees(/Header \d+ checks against the pinned header 2\./);
+  });
+
   it("shows a failure for an altered header, and for a pin of another chain", async () => {
     proxy.alter = (asked, answer) =>
       /"blockchain"/.test(asked)
@@ -308,11 +330,10 @@ function proxied(): void {
 }
 
 async function putKeys(): Promise<void> {
-  const base64 = (text: string): string => Buffer.from(text).toString("base64");
   for (let first = 0; first < keyCount; first += 100) {
     const success = Array.from({ length: 100 }, (_, at) => {
       const key = `/many/${String(first + at).padStart(7, "0")}`;
-      return { request_put: { key: base64(key), value: base64(`value ${first + at}`) } };
+      return { request_put: { key: btoa(key), value: btoa(`value ${first + at}`) } };
     });
     const headers = { "content-type": "application/json" };
     const request = { method: "POST", headers, body: JSON.stringify({ success }) };
