@@ -20,7 +20,7 @@ const withoutVectors = [`--fgrep=${vectorsTag}`, "--invert", "--no-fail-zero"];
 
 /** @type {readonly Job[]} */
 export const checks = [
-  ["typescript/tsc", "-p", "."],
+  ["typescript/tsc", "-p", "tsconfig.source.json"],
   ["typescript/tsc", "-p", "explorer/page"],
   ["oxlint/oxlint", "--type-aware", "--deny-warnings", "."],
   [
