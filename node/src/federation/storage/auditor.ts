@@ -65,7 +65,7 @@ export class Auditor {
 
   /** False if the turn is to be looked at again with the next block. */
   async #take(deal: Deal, height: bigint): Promise<boolean> {
-    const { read, operator, log } = this.#parts;
+    const { read, operator } = this.#parts;
     const isRevealing = deal.status === storageWires.dealStatus.revealing;
     if (!isRevealing && deal.terms.provider !== operator()) return true;
     const index = storageKeys.replica(deal.id) + storageKeys.part("index");
@@ -75,16 +75,22 @@ export class Auditor {
     if (isRevealing && value === undefined) return true;
     const openedAt = deal.dueHeight - BigInt(storageLimits.windowBlocks);
     if (!isLeader && height < openedAt + patienceBlocks) return false;
-    const sent =
-      value === undefined
-        ? refused(`${index} is missing`)
-        : await (isRevealing ? this.#reveal(deal, value) : this.#prove(deal, value));
-    if (sent.kind === "refused" && !sent.error.includes("does not wait for this")) {
-      const facts = { deal: deal.id, audit: storageReplica.auditOf(deal), reason: sent.error };
-      const what = isRevealing ? "reveal its link" : "prove its replica";
-      log.write("warn", `a storage audit: the cluster cannot ${what}`, facts);
-    }
+    if (value === undefined) this.#report(deal, refused(`${index} is missing`));
+    else
+      this.#report(
+        deal,
+        await (isRevealing ? this.#reveal(deal, value) : this.#prove(deal, value)),
+      );
     return true;
+  }
+
+  #report(deal: Deal, sent: Result<unknown, string>): void {
+    // Another member was quicker.
+    if (sent.kind === "ok" || sent.error.includes("does not wait for this")) return;
+    const facts = { deal: deal.id, audit: storageReplica.auditOf(deal), reason: sent.error };
+    const isRevealing = deal.status === storageWires.dealStatus.revealing;
+    const what = isRevealing ? "reveal its link" : "prove its replica";
+    this.#parts.log.write("warn", `a storage audit: the cluster cannot ${what}`, facts);
   }
 
   #reveal(deal: Deal, seed: Uint8Array): Promise<Result<unknown, string>> {
