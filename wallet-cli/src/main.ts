@@ -11,6 +11,7 @@ import {
   defineData,
   defineGov,
   defineReplica,
+  defineProof,
   defineProver,
   defineRollup,
   defineShield,
@@ -68,6 +69,7 @@ defineCluster(
 );
 defineShield(program.command("shield").description("private payments"));
 defineCeremony(program.command("ceremony").description("the trusted setup of a circuit's keys"));
+defineProof(program.command("proof").description("make and verify proofs"));
 defineProver(program.command("prover").description("the local zk-SNARK prover"));
 defineRollup(program.command("rollup").description("batched payments in the zk-SNARK rollup"));
 defineContract(program.command("contract").description("Solidity contracts"));

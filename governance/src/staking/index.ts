@@ -24,7 +24,7 @@ export * as stakingKeys from "./state-keys.ts";
 export * as stakingWires from "./wire.ts";
 export type { StakingHooks, StakingServices, ValidatorNames } from "./hooks.ts";
 export { consensusAddressOf, isBonded, type Validator } from "./validators.ts";
-export { updateValidatorSet } from "./validator-set.ts";
+export { lastPowers, updateValidatorSet } from "./validator-set.ts";
 export { createStakingKeeper, type StakingKeeper } from "./keeper.ts";
 
 /** What chains of the first release began with: stake as genesis brings it, which never moves. */

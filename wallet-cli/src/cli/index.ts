@@ -3,6 +3,7 @@ export { defineContract } from "./contract.ts";
 export { defineData } from "./data.ts";
 export { defineCluster, defineGov } from "./gov.ts";
 export { defineCeremony, defineProver } from "./proving.ts";
+export { defineProof } from "./proof.ts";
 export { defineRollup } from "./rollup.ts";
 export { run, textOf } from "./run.ts";
 export { defineShield } from "./shield.ts";

@@ -9,6 +9,7 @@ export type OwnOptions = Readonly<Record<string, string | boolean | readonly str
 interface Hashes {
   readonly beacon?: string;
   readonly root?: string;
+  readonly signers?: string;
 }
 
 interface Call {
@@ -30,8 +31,8 @@ export function run(
     const options = command.optsWithGlobals<CommandsModule.GlobalOptions & Hashes>();
     const { args } = command;
     process.exitCode = await commands.carryOut(options, async (context) => {
-      const { memo: _, beacon = "", root = "", ...others } = options;
-      await commands.refuseSecrets(context, { texts: [beacon, root], place: "hash" });
+      const { memo: _, beacon = "", root = "", signers = "", ...others } = options;
+      await commands.refuseSecrets(context, { texts: [beacon, root, signers], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
       const verified = await commands.verifyIfAsked(context, nameOf(command));

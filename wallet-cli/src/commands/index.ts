@@ -86,6 +86,7 @@ export { getRecords, putRecord, watchRecords } from "./data/records.ts";
 export { deleteRecords } from "./data/delete.ts";
 export { exportRecords } from "./data/export.ts";
 export { importRecords } from "./data/import.ts";
+export { proveFinality } from "./finality/verbs.ts";
 export { provedReads, verifyIfAsked } from "./verify/load.ts";
 export { changeSet, incrementCounter, listConflicts } from "./data/crdt.ts";
 export { applyTopology } from "./replica/apply.ts";

@@ -68,6 +68,8 @@ export interface BoundMessage {
    * @throws TxError
    */
   readonly admit?: ((context: Context, terms: AdmissionTerms) => void) | undefined;
+  /** No gas price applies. `admit` must then bound how many there can be, and their gas. */
+  readonly isFree?: boolean | undefined;
   /**
    * The proofs that must hold before the transaction is let in. Whatever refuses the message for
    * less is looked at first. @throws TxError

@@ -138,6 +138,7 @@ interface MessageDefinition<Wire, Parsed, Response> {
   readonly parse: (wire: Wire, addresses: Addresses) => Parsed;
   readonly signers: (parsed: Parsed) => readonly Address[];
   readonly admit?: (context: Context, admission: Admitted<Parsed>) => void;
+  readonly isFree?: boolean;
   readonly owed?: (context: Context, admission: Admitted<Parsed>) => readonly OwedProof[];
   readonly execute: (context: Context, parsed: Parsed) => Response;
 }
@@ -199,6 +200,10 @@ class ParsedMessage<Wire, Parsed, Response> implements BoundMessage {
     const { admit } = this.#type;
     if (admit === undefined) return undefined;
     return (context, terms) => admit(context, { parsed: this.#parsed, terms });
+  }
+
+  get isFree(): boolean | undefined {
+    return this.#type.isFree;
   }
 
   get owed(): BoundMessage["owed"] {

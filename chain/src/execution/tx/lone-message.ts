@@ -28,7 +28,7 @@ export function admissionOf(messages: readonly BoundMessage[]): Admission | unde
     if (!equalBytes(fee.payer, signer) || fee.granterText !== "") {
       throw new TxError(refusals.INVALID_REQUEST, "nobody else can pay the fee");
     }
-    if (mode !== "simulate") checkFee(run);
+    if (mode !== "simulate" && messages[0]?.isFree !== true) checkFee(run);
     if (!context.events.isSilent) context.events.emit("tx", { fee: coinsToText(fee.coins) });
     const { coins, gasLimit } = fee;
     admit(context, { fee: coins, gasLimit, feeCollector: services.feeCollector });

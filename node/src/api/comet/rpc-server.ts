@@ -15,6 +15,7 @@ import {
   type RpcServer,
   type RpcSettings,
 } from "#api/http";
+import { finalityMethods } from "./finality-methods.ts";
 import { readinessOf, type Readiness } from "./health.ts";
 import { HttpHandler } from "./http-handler.ts";
 import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
@@ -50,7 +51,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     broadcastCommitTimeoutMs: settings.broadcastCommitTimeoutMs,
   });
   const rollup = options.sequencer === undefined ? {} : rollupMethods(options.sequencer);
-  const routes = new Map([...comet, ...Object.entries(rollup)]);
+  const routes = new Map([...comet, ...Object.entries({ ...rollup, ...finalityMethods(backend) })]);
   const server = serveRoutes({
     ...options,
     routes,

@@ -1,4 +1,4 @@
-import type { Crypto } from "@pyralog/chain/crypto";
+import { nativeBls, type Crypto } from "@pyralog/chain/crypto";
 import { equalBytes } from "@pyralog/chain/base";
 import {
   moduleAddress,
@@ -27,6 +27,7 @@ import { createRollupModule } from "@pyralog/circuits/rollup";
 import { createShieldedModule } from "@pyralog/circuits/shielded";
 import { createContractsModule } from "@pyralog/contracts";
 import { createBankModule } from "@pyralog/governance/bank";
+import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
 import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createEvidenceModule } from "@pyralog/governance/evidence";
 import { runGenTxs } from "@pyralog/governance/genutil";
@@ -88,6 +89,12 @@ const lines: readonly Line[] = [
     create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
   { name: "rollup", version: 1, create: ({ rollup }) => createRollupModule(rollup) },
+  {
+    name: "checkpoints",
+    version: 1,
+    create: ({ stake, others }) =>
+      createCheckpointsModule({ staking: stake, bls: nativeBls, crypto: others.crypto }),
+  },
   { name: "storage", version: 1, create: ({ across }) => createStorageModule(across) },
   { name: "compute", version: 1, create: ({ compute }) => createComputeModule(compute) },
   { name: "privatecontracts", version: 1, create: createPrivateContractsModule },
@@ -142,6 +149,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
   [
     "proofs",
     new Map([
+      ["checkpoints", 1],
       ["storage", 1],
       ["compute", 1],
       ["privatecontracts", 1],

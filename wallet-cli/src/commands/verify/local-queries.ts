@@ -1,7 +1,9 @@
 /** The modules' own query code, which the wallet runs on proved state in the node's place. */
+import { nativeBls } from "@pyralog/chain/crypto";
 import type { Module, QueryMethod } from "@pyralog/chain/execution";
 import { accountKeeper, createAuthModule } from "@pyralog/chain/modules";
 import { createBankModule, createCoinKeeper, isSendEnabled } from "@pyralog/governance/bank";
+import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
 import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createGovModule } from "@pyralog/governance/gov";
 import { createMembershipModule, isAdmitted } from "@pyralog/governance/membership";
@@ -25,6 +27,7 @@ const modules: ReadonlyMap<string, Create> = new Map<string, Create>([
   ],
   ["gov", (version) => createGovModule(services, version)],
   ["membership", (version) => createMembershipModule(staking, version)],
+  ["checkpoints", () => createCheckpointsModule({ staking, bls: nativeBls, crypto: undefined })],
   ["proofkeys", async () => (await import("@pyralog/circuits/proof-keys")).createProofKeysModule()],
   ["rollup", async () => (await import("@pyralog/circuits/rollup")).createRollupModule(services)],
 ]);

@@ -1,0 +1,97 @@
+/** Certificates from a node or a file, and the chain of trust between them. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { equalBytes } from "@pyralog/chain/base";
+import { nativeBls } from "@pyralog/chain/crypto";
+import {
+  certificateFromJson,
+  checkpointWires,
+  hashSigners,
+  verifyCertificate,
+  type Certificate,
+} from "@pyralog/chain/finality";
+import { JsonNode } from "@pyralog/chain/types";
+import { ClientError, queryApp, type Rpc } from "#client";
+import type { Output } from "#render";
+import { CommandError } from "../command-error.ts";
+import { parseJson, readInputFile } from "../json-input.ts";
+
+const pollMs = 500;
+/** Checkpoints between a trusted certificate and the one asked for. */
+const stepsMax = 100_000n;
+
+/** Also reads what `curl` saves of the RPC's response. */
+export function readCertificate(file: string): Certificate {
+  const json = parseJson(readInputFile(file), file);
+  const isResponse = typeof json === "object" && json !== null && "jsonrpc" in json;
+  return certificateFromJson(isResponse ? new JsonNode(json).get("result").value : json);
+}
+
+/** Height 0 is the newest. Returns the node's reason if it has none. */
+async function fetchCertificate(rpc: Rpc, height: bigint): Promise<Certificate | string> {
+  try {
+    const result = await rpc.call("finality_certificate", { height: height.toString() });
+    return certificateFromJson(result);
+  } catch (error) {
+    const isAbsent = error instanceof ClientError && error.message.includes("checkpoint");
+    if (isAbsent && error.code === "RPC_REFUSED") return error.message;
+    throw error;
+  }
+}
+
+/** @throws CommandError `NOT_FINAL` if there is none, `PROOF_FAILED` if it is another height's */
+export async function awaitCertificate(
+  rpc: Rpc,
+  wanted: { readonly height: bigint; readonly wait: boolean; readonly output: Output },
+): Promise<Certificate> {
+  const { height, wait, output } = wanted;
+  for (let told = ""; ; await sleep(pollMs)) {
+    const found = await fetchCertificate(rpc, height);
+    if (typeof found !== "string") {
+      if (height === 0n || found.height === height) return found;
+      const message = `the node sent the certificate of height ${found.height}, not ${height}`;
+      throw new CommandError({ code: "PROOF_FAILED", message });
+    }
+    const due = /next is due at (\d+)/.exec(found)?.[1];
+    const isComing = due === undefined ? found.includes("not certified") : isAhead(height, due);
+    if (!wait || !isComing) {
+      const message = isComing ? `${found}; add --wait to wait for it` : found;
+      throw new CommandError({ code: "NOT_FINAL", message });
+    }
+    if (found !== told) output.say(`Waiting: ${found}.`);
+    told = found;
+  }
+}
+
+function isAhead(height: bigint, due: string): boolean {
+  return height === 0n || height >= BigInt(due);
+}
+
+/**
+ * Follows the changes of the signer set from a trusted certificate towards a later one, and
+ * returns the last set that it can trust. A missing certificate matters only if it changed the set.
+ */
+export async function followSigners(
+  rpc: Rpc,
+  { from, to }: { readonly from: Certificate; readonly to: Certificate },
+): Promise<Uint8Array> {
+  const wanted = hashSigners(to.signers);
+  let signersHash = hashSigners(from.nextSigners);
+  if (equalBytes(signersHash, wanted)) return signersHash;
+  const path = "/pyralog.checkpoints.v1.Query/Params";
+  const { params } = await queryApp(rpc, {
+    path,
+    method: checkpointWires.queryWires.Params,
+    request: {},
+  });
+  const { interval } = params;
+  if (interval === 0n || (to.height - from.height) / interval > stepsMax) return signersHash;
+  const terms = { bls: nativeBls, chainId: from.chainId };
+  const first = (from.height / interval + 1n) * interval;
+  for (let at = first; at < to.height && !equalBytes(signersHash, wanted); at += interval) {
+    const between = await fetchCertificate(rpc, at);
+    if (typeof between === "string" || between.height !== at) continue;
+    const verdict = verifyCertificate(between, { ...terms, signersHash });
+    if (verdict.kind === "ok") signersHash = verdict.value.nextSignersHash;
+  }
+  return signersHash;
+}

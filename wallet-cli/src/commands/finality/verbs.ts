@@ -1,0 +1,3 @@
+import { later } from "../later.ts";
+
+export const proveFinality = later(async () => (await import("./prove.ts")).proveFinality);
