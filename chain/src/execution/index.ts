@@ -92,6 +92,7 @@ export {
 export { Overlay, StateFailure } from "./state/overlay.ts";
 export { paginate, type Page } from "./query/pagination.ts";
 export { storeKeysWire } from "./query/store-keys.ts";
+export { answered, refusedAnswer } from "./query/query-answer.ts";
 export { QueryError } from "./query/query-error.ts";
 export { refusals, TxError, type Refusal } from "./module/refusals.ts";
 export { coinToAmino, directSignBytes } from "./tx/sign-bytes.ts";

@@ -9,6 +9,7 @@ import { followUnbonding } from "./lifetime.ts";
 import { evidenceQueries } from "./queries.ts";
 
 export type { EvidenceServices } from "./equivocation.ts";
+export { equivocationWire } from "./wire.ts";
 
 export function createEvidenceModule(services: EvidenceServices): Module {
   return {

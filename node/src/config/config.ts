@@ -6,6 +6,7 @@ import type { GasPrices } from "@pyralog/chain/execution";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { FederationConfig, Mode } from "./federation-settings.ts";
 import type { ExplorerConfig } from "./explorer-settings.ts";
+import type { CosmosConfig } from "./listeners/cosmos-settings.ts";
 import type { HomePaths } from "./home.ts";
 import type { SnapshotsConfig, StateSyncConfig } from "./state-sync-settings.ts";
 import type { RollupConfig } from "./rollup-settings.ts";
@@ -15,6 +16,7 @@ export interface Config {
   readonly general: GeneralConfig;
   readonly rpc: RpcConfig;
   readonly ethereum: EthereumConfig;
+  readonly cosmos: CosmosConfig;
   readonly explorer: ExplorerConfig;
   readonly p2p: P2pConfig;
   readonly mempool: MempoolConfig;

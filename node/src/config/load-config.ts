@@ -7,7 +7,8 @@ import { clusterConflicts, clusterListeners } from "./cluster-conflicts.ts";
 import type { Config } from "./config.ts";
 import { refuseMistakes, type Mistake } from "./config-error.ts";
 import { isExplorerUntouched } from "./explorer-settings.ts";
-import { isEthereumUntouched } from "./ethereum-settings.ts";
+import { cosmosListeners } from "./listeners/cosmos-settings.ts";
+import { isEthereumUntouched } from "./listeners/ethereum-settings.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
 import { federationPortDefault } from "./federation-settings.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
@@ -210,6 +211,9 @@ function conflicts(config: Config): readonly Mistake[] {
     ...(config.explorer.listen === undefined || isExplorerUntouched(config.explorer)
       ? []
       : [["explorer.laddr", config.explorer.listen] as const]),
+    ...cosmosListeners(config.cosmos)
+      .filter(({ isOptional }) => !isOptional)
+      .map(({ section, listen }) => [`${section}.laddr`, listen] as const),
     // Files of earlier versions do not name it, and may have given the port to another.
     ...(ethereum.listen === undefined || isEthereumUntouched(config)
       ? []

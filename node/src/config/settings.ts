@@ -2,11 +2,12 @@
 import { ok, refused } from "@pyralog/chain/base";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
-import { ethereum } from "./ethereum-settings.ts";
+import { cosmos, cosmosAbout } from "./listeners/cosmos-settings.ts";
+import { ethereum } from "./listeners/ethereum-settings.ts";
 import { explorer } from "./explorer-settings.ts";
 import { federation, modeSetting } from "./federation-settings.ts";
 import { keyPasswordSetting } from "./key-encryption.ts";
-import { originSettings } from "./origin-settings.ts";
+import { originSettings } from "./listeners/origin-settings.ts";
 import { rollup } from "./rollup-settings.ts";
 import {
   count,
@@ -39,6 +40,7 @@ export function readSettings(read: ReadSetting): Values {
     general: general(read),
     rpc: rpc(read),
     ethereum: ethereum(read),
+    cosmos: cosmos(read),
     explorer: explorer(read),
     p2p: p2p(read),
     mempool: mempool(read),
@@ -72,6 +74,7 @@ export function settingsListed(): readonly SettingListed[] {
 export const sectionAbout: Readonly<Record<string, string>> = {
   rpc: "The chain's JSON-RPC server: POST, GET and WebSocket.",
   ethereum: "The Ethereum JSON-RPC server.",
+  ...cosmosAbout,
   explorer: "The explorer: a web application for the chain and the cluster.",
   p2p: "Connections to the chain's other nodes.",
   mempool: "Pending transactions. These limits apply to this node only.",

@@ -7,6 +7,7 @@ import { ReplicaError } from "@pyralog/chain/replica";
 import { StateError } from "@pyralog/chain/merkle";
 import {
   clusterListeners,
+  cosmosListeners,
   CommandError,
   textFromTcpAddress,
   type Config,
@@ -121,6 +122,9 @@ function addressTaken(error: unknown, config: Config): CommandError | undefined 
     ["rpc.laddr", config.rpc.listen],
     ["instrumentation.prometheus_listen_addr", config.instrumentation.listen],
     ...clusterListeners(config.cluster),
+    ...cosmosListeners(config.cosmos).map(
+      ({ section, listen }) => [`${section}.laddr`, listen] as const,
+    ),
     ...(config.explorer.listen === undefined
       ? []
       : [["explorer.laddr", config.explorer.listen] as const]),

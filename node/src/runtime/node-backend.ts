@@ -19,7 +19,7 @@ import type {
   PeerConnection,
   RpcBackend,
 } from "#api/comet";
-import { answerFromThePast } from "#api/cosmos";
+import { answerAboutNode, answerFromThePast } from "#api/cosmos";
 import { ipFromAddress, peerInfoOf } from "./peer-info.ts";
 import { RoundEvents } from "./round-events.ts";
 
@@ -72,8 +72,9 @@ export function createBackend(parts: BackendParts): RpcBackend & ChainEngine {
     application: {
       info: () => application.info(),
       query: async (request) => {
-        const past = await answerFromThePast(backend, request);
-        if (past !== undefined) return past;
+        const own =
+          (await answerFromThePast(backend, request)) ?? (await answerAboutNode(backend, request));
+        if (own !== undefined) return own;
         // Not with the others that arrived in the same turn of the loop.
         await world.timers.pause();
         return runSliced(application.query(request), world);

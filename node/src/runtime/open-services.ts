@@ -8,8 +8,10 @@ import type { ChainEngine } from "#validator/engine";
 import type { Run } from "./chain-run.ts";
 import type { MetricsRegistry } from "./metrics/metrics.ts";
 import { createMetricsServer } from "./metrics/metrics-server.ts";
+import { openCosmos } from "./open-cosmos.ts";
 import { openEthereum } from "./open-ethereum.ts";
 import { openSequencer } from "./sequencer/open-sequencer.ts";
+import { signCheckpoints } from "./sign-checkpoints.ts";
 
 /** What the listeners of one node share. */
 interface Listening {
@@ -49,5 +51,9 @@ export async function openServices(run: Run, served: Served): Promise<number> {
     await server.start();
     closing.unshift(() => server.stop());
   }
+  await openCosmos({ ...listener, config, engine }, closing);
+  const { secretKey } = setup.validatorKey;
+  const stop = signCheckpoints({ backend: engine, secretKey, crypto, log: logs.module("node") });
+  closing.unshift(() => Promise.resolve(stop()));
   return rpcPort;
 }

@@ -20,6 +20,9 @@ export interface NetworkNode {
   readonly etcd: string;
   /** Ethereum's JSON-RPC; absent where an earlier version wrote the file. */
   readonly ethereum?: string;
+  /** Cosmos REST as a URL, and gRPC as `HOST:PORT`; absent as `ethereum` is. */
+  readonly rest?: string;
+  readonly grpc?: string;
   /** The explorer's URL; absent where an earlier version wrote the file. */
   readonly explorer?: string;
   /** `NODE_ID@HOST:PORT` as a seed; absent where an earlier version wrote the file. */

@@ -18,6 +18,9 @@ export interface NodePlan {
   /** Where wallets and tools made for Ethereum connect. */
   readonly ethereumPort: number;
   readonly explorerPort: number;
+  /** Cosmos REST and gRPC. */
+  readonly restPort: number;
+  readonly grpcPort: number;
 }
 
 export const basePortDefault = 26_656;
@@ -39,6 +42,9 @@ const ethereumPortDefault = 8_545;
 const ethereumOffset = 7;
 const explorerPortDefault = 8_080;
 const explorerOffset = 9;
+/** A block of ports has no room for these two, so beside a low base they lie this far above it. */
+const restPortDefault = 1_317;
+const grpcPortDefault = 9_090;
 
 /** A new network's, in cluster-major order. */
 export function planNodes(options: {
@@ -104,6 +110,8 @@ export function planNode(options: {
     raftPort: dataPort + 1,
     ethereumPort: beside(ethereumPortDefault, ethereumOffset),
     explorerPort: beside(explorerPortDefault, explorerOffset),
+    restPort: beside(restPortDefault, restPortDefault),
+    grpcPort: beside(grpcPortDefault, grpcPortDefault),
   };
 }
 
@@ -135,6 +143,14 @@ export function ethereumUrl(plan: NodePlan): string {
   return `http://127.0.0.1:${plan.ethereumPort}`;
 }
 
+export function walletAddresses(plan: NodePlan): Record<"ethereum" | "rest" | "grpc", string> {
+  return {
+    ethereum: ethereumUrl(plan),
+    rest: `http://127.0.0.1:${plan.restPort}`,
+    grpc: `127.0.0.1:${plan.grpcPort}`,
+  };
+}
+
 export function explorerUrl(plan: NodePlan): string {
   return `http://127.0.0.1:${plan.explorerPort}`;
 }
@@ -163,6 +179,8 @@ export function settingsOf(
   return {
     "rpc.laddr": `tcp://127.0.0.1:${node.rpcPort}`,
     "ethereum.laddr": `tcp://127.0.0.1:${node.ethereumPort}`,
+    "rest.laddr": `tcp://127.0.0.1:${node.restPort}`,
+    "grpc.laddr": `tcp://127.0.0.1:${node.grpcPort}`,
     "explorer.laddr": `tcp://127.0.0.1:${node.explorerPort}`,
     "explorer.peers": all
       .filter(({ name }) => name !== node.name)

@@ -46,8 +46,22 @@ async function firstTaken(options: {
   return ports.find((_, index) => free[index] !== true);
 }
 
-export async function withFreeExplorerPort<Plan extends NodePlan>(plan: Plan): Promise<Plan> {
-  return (await isPortFree(plan.explorerPort)) ? plan : withSpareExplorerPort(plan);
+/** Moves each of the explorer, REST and gRPC whose port is taken; Prometheus, too, uses 9090. */
+export async function withFreePorts<Plan extends NodePlan>(plan: Plan): Promise<Plan> {
+  const moved = (await isPortFree(plan.explorerPort)) ? plan : withSpareExplorerPort(plan);
+  return {
+    ...moved,
+    restPort: await freeFrom(plan.restPort),
+    grpcPort: await freeFrom(plan.grpcPort),
+  };
+}
+
+/** Stays below the next node's port. If all are taken, the node reports the first. */
+async function freeFrom(first: number): Promise<number> {
+  for (let port = first; port < first + portsOfBlock(1); port++) {
+    if (await isPortFree(port)) return port;
+  }
+  return first;
 }
 
 export function isPortFree(port: number): Promise<boolean> {

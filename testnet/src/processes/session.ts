@@ -27,16 +27,16 @@ import type { Around } from "./new-member.ts";
 import { companionsOf } from "./outside/companions.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
 import {
-  ethereumUrl,
   explorerUrl,
   metricsUrl,
   placeOf,
   planNamed,
   rpcUrl,
+  walletAddresses,
   type NodePlan,
   type NodeWithPeer,
 } from "./plan.ts";
-import { findPorts, withFreeExplorerPort } from "./ports.ts";
+import { findPorts, withFreePorts } from "./ports.ts";
 import { awaitServing } from "./serving-nodes.ts";
 import { Supervisor, type NodeReport } from "./supervisor.ts";
 
@@ -114,7 +114,7 @@ export class Session {
       basePort: options.basePort,
     });
     const planned = planNamed({ home, names: [...network.peerIds.keys()], basePort });
-    const plans = await Promise.all(planned.map(withFreeExplorerPort));
+    const plans = await Promise.all(planned.map(withFreePorts));
     const session = new Session({ options, network, basePort, portTaken: taken, plans });
     try {
       session.#supervisor.startAll();
@@ -207,7 +207,7 @@ export class Session {
       metrics: metricsUrl(node),
       explorer: explorerUrl(node),
       etcd: this.#outside.get(node.name) ?? `127.0.0.1:${node.dataPort}`,
-      ...(hasChain(this.#network) ? { ethereum: ethereumUrl(node) } : {}),
+      ...(hasChain(this.#network) ? walletAddresses(node) : {}),
       ...(this.#network.mode === "single"
         ? {}
         : { federation: `${node.peerId}@127.0.0.1:${node.federationPort}` }),
@@ -327,7 +327,7 @@ export class Session {
       accounts: this.#accounts,
     });
     this.#accounts = accounts;
-    this.#startNew(await withFreeExplorerPort(node));
+    this.#startNew(await withFreePorts(node));
     return node.name;
   }
 
@@ -335,7 +335,7 @@ export class Session {
     // It speaks to a cluster's data: a network without this starts sooner.
     const { createMember, promoteMember } = await import("./new-member.ts");
     const node = await createMember({ ...this.#around(), cluster });
-    this.#startNew(await withFreeExplorerPort(node));
+    this.#startNew(await withFreePorts(node));
     this.#saveIfItCan();
     const isOver = (): boolean =>
       this.reports().some(({ name, state }) => name === node.name && state === "exited");

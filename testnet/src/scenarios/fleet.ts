@@ -263,6 +263,8 @@ export class Fleet {
       // Who dials whom is the scenario's choice.
       "federation.seeds": "",
       "explorer.laddr": "",
+      "rest.laddr": "",
+      "grpc.laddr": "",
       ...this.#settings,
       "rpc.laddr": `tcp://127.0.0.1:${plan.rpcPort}`,
       "p2p.laddr": `tcp://127.0.0.1:${plan.p2pPort}`,

@@ -30,6 +30,8 @@ interface ReadyEvent {
       readonly etcd: string;
       readonly ethereum: string;
       readonly explorer: string;
+      readonly rest: string;
+      readonly grpc: string;
     }[];
   }[];
   readonly accounts: readonly {

@@ -38,6 +38,8 @@ export class Shell {
       PYRALOG_FEDERATION_LADDR: at(4),
       PYRALOG_ETHEREUM_LADDR: at(7),
       PYRALOG_EXPLORER_LADDR: "",
+      PYRALOG_REST_LADDR: "",
+      PYRALOG_GRPC_LADDR: "",
       PYRALOG_INSTRUMENTATION_PROMETHEUS_LISTEN_ADDR: at(8),
       ADDRESS: `127.0.0.1:${port}`,
       FEDERATION: `127.0.0.1:${port + 4}`,

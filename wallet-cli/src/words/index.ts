@@ -7,6 +7,7 @@ import { govWires } from "@pyralog/governance/gov";
 import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
 import { computeSentences } from "./compute.ts";
+import { checkpointSentences } from "./checkpoints.ts";
 import { contractSentences } from "./contracts.ts";
 import { govSentences } from "./gov.ts";
 import { proofKeySentences } from "./proof-keys.ts";
@@ -16,12 +17,17 @@ import type { Sentence, Speaker } from "./sentence.ts";
 import { shieldedSentences } from "./shielded.ts";
 import { stakingSentences } from "./staking.ts";
 
+export {
+  anyFromJson,
+  jsonFromAny,
+  JsonMappingError,
+  withoutPoint,
+  withPoint,
+  type Json,
+} from "@pyralog/governance/proto-json";
 export { optionNames } from "./gov.ts";
-export { anyFromJson } from "./message-from-json.ts";
-export { jsonFromAny, withoutPoint, withPoint, type Json } from "./message-json.ts";
 export type { Speaker } from "./sentence.ts";
 export { fieldsText } from "./unknown.ts";
-export { WordsError } from "./words-error.ts";
 
 const table: ReadonlyMap<string, Sentence> = new Map(
   [
@@ -33,6 +39,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...shieldedSentences,
     ...proofKeySentences,
     ...rollupSentences,
+    ...checkpointSentences,
     ...computeSentences,
   ].map((each) => [each.typeUrl, each]),
 );

@@ -1,4 +1,7 @@
 /**
- * The Cosmos SDK's queries that need the node's stores; the application answers all others.
+ * The Cosmos SDK's API: REST and gRPC, and the queries that need the node's stores. The application
+ * answers all others.
  */
 export { answerFromThePast } from "./past-transactions.ts";
+export { cosmosServers } from "./servers.ts";
+export { answerAboutNode } from "./tendermint-service.ts";

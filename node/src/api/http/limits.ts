@@ -7,6 +7,8 @@ export interface ListenerSettings {
   /** Names, besides the loopback's own, under which a loopback listener may be addressed. */
   readonly hostNames?: readonly string[];
   readonly corsAllowedOrigins: readonly string[];
+  /** Request headers, in lower case, that pages may send besides the usual ones. */
+  readonly headers?: readonly string[];
   /** Any unless given. */
   readonly websocketAllowedOrigins?: readonly string[];
   /** What the section of config.toml is called that holds all this; `rpc` unless given. */

@@ -27,7 +27,8 @@ export interface RpcServer {
 export interface ListenerOptions {
   readonly settings: ListenerSettings;
   readonly http: { readonly reply: (request: IncomingMessage) => Promise<HttpReply> };
-  readonly sockets: WebSocketHandler;
+  /** Without it, a WebSocket handshake is an ordinary request. */
+  readonly sockets?: WebSocketHandler;
   readonly held: ClientMemory;
   /** Where WebSockets are taken; everywhere unless given. */
   readonly socketPath?: string;
@@ -51,13 +52,15 @@ export function createListener(options: ListenerOptions): RpcServer {
   server.on("request", (request, response) => {
     pipelines.inTurn(response, () => void answer({ request, response, options }));
   });
-  server.on("upgrade", (request, ...[socket, head]) => {
-    upgrade(request, { socket, head, options });
-  });
+  if (sockets !== undefined) {
+    server.on("upgrade", (request, ...[socket, head]) => {
+      upgrade(request, { socket, head, settings, sockets });
+    });
+  }
   return {
     start: () => listening(server, settings.listen),
     stop: async () => {
-      sockets.stop();
+      sockets?.stop();
       await closed(server);
     },
   };
@@ -152,6 +155,7 @@ function send(response: ServerResponse, reply: HttpReply): void {
 function begin(response: ServerResponse, reply: HttpReply): void {
   response.statusCode = reply.status;
   if (reply.type !== undefined) response.setHeader("Content-Type", reply.type);
+  for (const [name, value] of Object.entries(reply.headers ?? {})) response.setHeader(name, value);
   if (reply.cacheable === true) response.setHeader("Cache-Control", "public, max-age=86400");
   if (reply.close === true) response.setHeader("Connection", "close");
 }
@@ -161,11 +165,11 @@ function upgrade(
   door: {
     readonly socket: Duplex;
     readonly head: Buffer;
-    readonly options: ListenerOptions;
+    readonly settings: ListenerSettings;
+    readonly sockets: WebSocketHandler;
   },
 ): void {
-  const { socket, head, options } = door;
-  const { settings, sockets } = options;
+  const { socket, head, settings, sockets } = door;
   const { host, origin } = request.headers;
   socket.on("error", () => socket.destroy());
   const refusal = isOwnHost(host, settings)

@@ -31,19 +31,20 @@ export function isPreflight({ method, requestMethod }: Asked): boolean {
 }
 
 /** None where the operator allows no origin: then the answer does not depend on it either. */
-export function corsHeaders(asked: Asked, { corsAllowedOrigins }: ListenerSettings): Headers {
+export function corsHeaders(asked: Asked, settings: ListenerSettings): Headers {
+  const { corsAllowedOrigins } = settings;
   if (corsAllowedOrigins.length === 0) return {};
-  if (isPreflight(asked)) return preflightHeaders(asked, corsAllowedOrigins);
+  if (isPreflight(asked)) return preflightHeaders(asked, settings);
   const origin = grantedOrigin(asked, corsAllowedOrigins);
   if (origin === undefined) return { Vary: "Origin" };
   return { Vary: "Origin", "Access-Control-Allow-Origin": origin };
 }
 
-function preflightHeaders(asked: Asked, origins: readonly string[]): Headers {
+function preflightHeaders(asked: Asked, settings: ListenerSettings): Headers {
   const Vary = "Origin, Access-Control-Request-Method, Access-Control-Request-Headers";
   const method = (asked.requestMethod ?? "").toUpperCase();
-  const origin = grantedOrigin({ ...asked, method }, origins);
-  const headers = headersGranted(asked.requestHeaders ?? "");
+  const origin = grantedOrigin({ ...asked, method }, settings.corsAllowedOrigins);
+  const headers = headersGranted(asked.requestHeaders ?? "", settings.headers ?? []);
   if (origin === undefined || headers === undefined) return { Vary };
   return {
     Vary,
@@ -60,12 +61,14 @@ function grantedOrigin({ origin, method }: Asked, origins: readonly string[]): s
 }
 
 /** The headers asked for, if every one of them is allowed. */
-function headersGranted(requested: string): string | undefined {
+function headersGranted(requested: string, more: readonly string[]): string | undefined {
   const names = requested
     .split(",")
     .map((name) => name.trim().toLowerCase())
     .filter((name) => name !== "");
-  return names.every((name) => allowedHeaders.has(name)) ? names.join(", ") : undefined;
+  return names.every((name) => allowedHeaders.has(name) || more.includes(name))
+    ? names.join(", ")
+    : undefined;
 }
 
 /** A pattern may hold one `*` for any text. */

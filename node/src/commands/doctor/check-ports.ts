@@ -74,6 +74,8 @@ function listenersOf(config: Config): readonly (readonly [key: string, address: 
     ...clusterListeners(cluster),
     ["federation.laddr", general.mode !== "single" && federation.listen],
     ["ethereum.laddr", hasChain && ethereum.listen],
+    ["rest.laddr", hasChain && config.cosmos.rest.listen],
+    ["grpc.laddr", hasChain && config.cosmos.grpc.listen],
     ["explorer.laddr", config.explorer.listen],
     [
       "instrumentation.prometheus_listen_addr",

@@ -134,7 +134,7 @@ function chainOf({ config }: DataSetup, { rpcPort }: ChainSide): ExplorerParts["
     rpc: { url: `http://${reachable({ ...config.rpc.listen, port: rpcPort })}` },
     wallets: {
       rpc: urls.rpc === "" ? rpcPort : urls.rpc,
-      rest: urls.rest === "" ? undefined : urls.rest,
+      rest: urls.rest === "" ? config.cosmos.rest.listen?.port : urls.rest,
       ethereum: urls.ethereum === "" ? config.ethereum.listen?.port : urls.ethereum,
     },
   };

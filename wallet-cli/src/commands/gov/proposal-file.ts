@@ -20,7 +20,7 @@ export interface ProposalFile {
 
 const names = ["title", "summary", "messages", "deposit", "metadata", "expedited"];
 
-/** @throws CommandError `USAGE`, WordsError `MESSAGE_INVALID`, each naming the field */
+/** @throws CommandError `USAGE`, JsonMappingError `MESSAGE_INVALID`, each naming the field */
 export function readProposal(file: string, chain: Chain): ProposalFile {
   const fields = fieldsOf(parseJson(readInputFile(file), file), { place: file, names });
   const textAt = (name: string): string => {

@@ -5,12 +5,12 @@
 import { base64FromBytes } from "@pyralog/chain/base";
 import type { Any, FieldShape, Message } from "@pyralog/chain/codec";
 import { timeFromWire, timeToRfc3339 } from "@pyralog/chain/types";
-import { invalid } from "./words-error.ts";
+import { invalid } from "./json-mapping-error.ts";
 
 export type Json =
   string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
 
-/** The message of a type URL, where the wallet knows it. */
+/** The message of a type URL, if it is known. */
 export type Known = (typeUrl: string) => Message<object> | undefined;
 
 export const wellKnown = {
@@ -55,10 +55,14 @@ function jsonFromOne(
   if (typeof value === "string") return meaning === "decimal" ? withPoint(value) : value;
   if (!isMessage(content) || !isObject(value)) return jsonFromScalar(value);
   if (content.name === wellKnown.any && isAny(value)) return jsonFromAny(value, known);
-  if (content.name === wellKnown.timestamp && isTime(value))
-    return timeToRfc3339(timeFromWire(value));
-  if (content.name === wellKnown.duration && isTime(value)) return durationText(value);
-  return jsonFromMessage(content, { value, known });
+  return timeToJson(content, value) ?? jsonFromMessage(content, { value, known });
+}
+
+/** Undefined unless the message is a timestamp or a duration. */
+export function timeToJson({ name }: Message<object>, value: object): string | undefined {
+  if (!isTime(value)) return undefined;
+  if (name === wellKnown.timestamp) return timeToRfc3339(timeFromWire(value));
+  return name === wellKnown.duration ? durationText(value) : undefined;
 }
 
 function durationText({ seconds, nanos }: { seconds: bigint; nanos: number }): string {

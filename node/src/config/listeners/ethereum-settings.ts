@@ -1,8 +1,8 @@
 /** The section on what wallets and tools made for Ethereum ask. */
-import type { Config, EthereumConfig } from "./config.ts";
+import type { Config, EthereumConfig } from "../config.ts";
 import { originSettings } from "./origin-settings.ts";
-import { count, text, texts, type ReadSetting } from "./setting.ts";
-import { hostNameFromText, tcpAddressOrNoneFromText } from "./values.ts";
+import { count, text, texts, type ReadSetting } from "../setting.ts";
+import { hostNameFromText, tcpAddressOrNoneFromText } from "../values.ts";
 
 const place = { file: "config.toml", section: "ethereum" } as const;
 /** Where nobody wrote another address, a node goes on without it if another program has it. */

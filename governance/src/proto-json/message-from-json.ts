@@ -7,7 +7,7 @@ import type { Any, FieldShape, Message } from "@pyralog/chain/codec";
 import { timeFromRfc3339, timeToWire } from "@pyralog/chain/types";
 import { isMessage, isObject, snakeCase, wellKnown, type Known } from "./message-json.ts";
 import { durationFromJson, scalarFromJson } from "./scalar-from-json.ts";
-import { invalid } from "./words-error.ts";
+import { invalid } from "./json-mapping-error.ts";
 
 interface Place {
   readonly json: unknown;
@@ -28,7 +28,7 @@ const deprecated: ReadonlyMap<string, unknown> = new Map([
   ["cosmos.upgrade.v1beta1.Plan.upgraded_client_state", null],
 ]);
 
-/** @throws WordsError `MESSAGE_INVALID` */
+/** @throws JsonMappingError `MESSAGE_INVALID` */
 export function anyFromJson({ json, known, path }: Place): Any {
   if (!isObject(json)) throw invalid(path, "write an object with its @type");
   const { "@type": typeUrl, ...fields } = json;
@@ -40,15 +40,14 @@ export function anyFromJson({ json, known, path }: Place): Any {
   return { typeUrl, value: type.encode(messageFromJson(type, { json: fields, known, path })) };
 }
 
-function messageFromJson(type: Message<object>, { json, known, path }: Place): object {
+/** @throws JsonMappingError `MESSAGE_INVALID` */
+export function messageFromJson(type: Message<object>, { json, known, path }: Place): object {
   if (!isObject(json)) throw invalid(path, "write an object");
   if (path.split(".").length > depthMax) throw invalid(path, "nest fewer messages");
   const given = new Map<string, unknown>();
   for (const [written, value] of Object.entries(json)) {
     const place = { json: value, known, path: `${path}.${written}` };
-    const found = Object.entries(type.fields).find(
-      ([name]) => name === written || snakeCase(name) === written,
-    );
+    const found = findField(type, written);
     if (found === undefined) {
       assertDeprecated(type, { ...place, name: `${type.name}.${snakeCase(written)}` });
       continue;
@@ -60,6 +59,16 @@ function messageFromJson(type: Message<object>, { json, known, path }: Place): o
   }
   const values = [...given].filter(([, value]) => value !== undefined);
   return { ...type.empty(), ...Object.fromEntries(values) };
+}
+
+/** By its name in either spelling. */
+export function findField(
+  type: Message<object>,
+  written: string,
+): readonly [string, FieldShape] | undefined {
+  return Object.entries(type.fields).find(
+    ([name]) => name === written || snakeCase(name) === written,
+  );
 }
 
 function assertDeprecated(type: Message<object>, { json, name, path }: FieldPlace): void {

@@ -1,6 +1,6 @@
 /** Which web pages may use a JSON-RPC port. Browsers apply no CORS to WebSockets. */
 import { ok, refused, type Result } from "@pyralog/chain/base";
-import { texts, type Place, type ReadSetting } from "./setting.ts";
+import { texts, type Place, type ReadSetting } from "../setting.ts";
 
 /** Released settings may hold any text here, and must still load. */
 function someOrigin(written: string): Result<string, string> {
@@ -8,7 +8,7 @@ function someOrigin(written: string): Result<string, string> {
 }
 
 /** Refuses what could never equal a browser's `Origin` header. */
-function matchableOrigin(written: string): Result<string, string> {
+export function matchableOrigin(written: string): Result<string, string> {
   const stars = written.split("*").length - 1;
   if (stars > 1) return refused("holds an origin with more than one *");
   const isOrigin = /^[^/\s]+:\/\/[^/\s]*$/.test(written) || written === "null";

@@ -1,10 +1,10 @@
 /** Single values of protobuf's JSON: numbers, enums, bytes, the SDK's decimals, and durations. */
-import { bytesFromText } from "@pyralog/chain/base";
+import { bytesFromBase64, bytesFromText } from "@pyralog/chain/base";
 import type { FieldShape } from "@pyralog/chain/codec";
-import { govWires } from "@pyralog/governance/gov";
-import { membershipWires } from "@pyralog/governance/membership";
+import { attempt } from "@pyralog/chain/types";
+import { enumOf } from "./enums.ts";
 import { snakeCase, withoutPoint } from "./message-json.ts";
-import { invalid } from "./words-error.ts";
+import { invalid } from "./json-mapping-error.ts";
 
 interface Value {
   readonly json: unknown;
@@ -12,13 +12,6 @@ interface Value {
   /** The field's full name, as `cosmos.gov.v1.MsgVote.option`. */
   readonly name: string;
 }
-
-/** By the end of a field's full name: the prefix of the enum's names, and its values. */
-const enums = [
-  [/^cosmos\.gov\..*\.option$/, "VOTE_OPTION_", govWires.voteOption],
-  [/\.MsgSetStatus\.status$/, "CLUSTER_STATUS_", membershipWires.clusterStatus],
-  [/^pyralog\.membership\..*\.admission$/, "ADMISSION_", membershipWires.admission],
-] as const;
 
 /** Decimals in JSON, though the wire has them as bytes or as a plain string. */
 const decimalBytes = /^cosmos\.slashing\.v1beta1\.Params\./;
@@ -34,15 +27,16 @@ const ranges: ReadonlyMap<unknown, readonly [bigint, bigint]> = new Map([
 ]);
 const int64Range = [-(2n ** 63n), 2n ** 63n - 1n] as const;
 
-/** @throws WordsError `MESSAGE_INVALID` */
-export function scalarFromJson({ content, meaning }: FieldShape, value: Value): unknown {
+/** @throws JsonMappingError `MESSAGE_INVALID` */
+export function scalarFromJson(field: FieldShape, value: Value): unknown {
+  const { content, meaning } = field;
   if (content === "string") return stringFrom(value, meaning === "decimal");
   if (content === "bytes") return bytesFrom(value);
   if (content === "bool") {
     if (typeof value.json === "boolean") return value.json;
     throw invalid(value.path, "write true or false, without quotes");
   }
-  const number = enumFrom(value) ?? integerFrom(value, ranges.get(content) ?? int64Range);
+  const number = enumFrom(field, value) ?? integerFrom(value, ranges.get(content) ?? int64Range);
   const isSmall = content === "int32" || content === "uint32" || content === "safeUint64";
   return isSmall ? Number(number) : number;
 }
@@ -62,18 +56,20 @@ function bytesFrom({ json, path, name }: Value): Uint8Array {
   const isDecimal = decimalBytes.test(name);
   const text = typeof json === "string" ? json : "!";
   if (isDecimal && /^\d/.test(text)) return bytesFromText(withoutPoint(text, path));
-  const bytes = Buffer.from(text, "base64");
-  const digits = text.replace(/={1,2}$/, "");
-  const spellings = [bytes.toString("base64").replace(/=+$/, ""), bytes.toString("base64url")];
-  if (spellings.includes(digits)) return new Uint8Array(bytes);
+  const digits = text
+    .replace(/={1,2}$/, "")
+    .replaceAll("-", "+")
+    .replaceAll("_", "/");
+  const bytes = attempt(() => bytesFromBase64(digits + "=".repeat(-digits.length & 3)));
+  if (bytes.kind === "ok") return bytes.value;
   throw invalid(path, isDecimal ? 'write a decimal such as "0.1"' : "write base64");
 }
 
 /** Returns undefined unless the field is an enum. */
-function enumFrom({ json, path, name }: Value): bigint | undefined {
-  const found = enums.find(([pattern]) => pattern.test(name));
+function enumFrom(field: FieldShape, { json, path, name }: Value): bigint | undefined {
+  const found = enumOf(field, name);
   if (found === undefined) return undefined;
-  const [, prefix, values] = found;
+  const { prefix, values } = found;
   const named = Object.entries<number>(values).map(([short, number]) => {
     const full = prefix + snakeCase(short).toUpperCase();
     return { full, number, spellings: [full, snakeCase(short), number, String(number)] };
@@ -107,7 +103,7 @@ const unitNanos: ReadonlyMap<string, bigint> = new Map([
   ["ns", 1n],
 ]);
 
-/** `172800s`, `0.5s`, or as Go writes it, `48h0m0s`. @throws WordsError `MESSAGE_INVALID` */
+/** `172800s`, `0.5s`, or as Go writes it, `48h0m0s`. @throws JsonMappingError `MESSAGE_INVALID` */
 export function durationFromJson({ json, path }: Value): { seconds: bigint; nanos: number } {
   const text = typeof json === "string" && json.length <= 64 ? json : "";
   const parts = [...text.matchAll(/(\d+)(?:\.(\d{1,9}))?(h|ms|m|s|us|µs|ns)/g)];

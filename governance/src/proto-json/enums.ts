@@ -1,0 +1,48 @@
+/** The names of enums' values. Most tables of Cosmos messages do not carry them. */
+import { bondStatus, signMode, type FieldShape } from "@pyralog/chain/codec";
+import { govWires } from "../gov/index.ts";
+import { snakeCase } from "./message-json.ts";
+
+interface Enum {
+  /** What each value's name begins with. */
+  readonly prefix: string;
+  readonly values: Readonly<Record<string, number>>;
+}
+
+const { deposit, voting, ...ended } = govWires.proposalStatus;
+const proposalStatus = { unspecified: 0, depositPeriod: deposit, votingPeriod: voting, ...ended };
+
+/** By a pattern for the field's full name. */
+const enums: readonly (readonly [RegExp, string, Enum["values"]])[] = [
+  [/^cosmos\.gov\..*\.option$/, "VOTE_OPTION_", govWires.voteOption],
+  [/^cosmos\.gov\..*\.(?:proposal_)?status$/, "PROPOSAL_STATUS_", proposalStatus],
+  [/^cosmos\.staking\.v1beta1\.Validator\.status$/, "BOND_STATUS_", bondStatus],
+  [/\.ModeInfo\.Single\.mode$/, "SIGN_MODE_", signMode],
+  [/\.GetTxsEventRequest\.order_by$/, "ORDER_BY_", { unspecified: 0, asc: 1, desc: 2 }],
+  [/^tendermint\..*\.block_id_flag$/, "BLOCK_ID_FLAG_", { absent: 1, commit: 2, nil: 3 }],
+  [/^tendermint\.types\.Vote\.type$/, "SIGNED_MSG_TYPE_", { prevote: 1, precommit: 2 }],
+];
+
+/** Undefined unless the field, whose full name is given, is an enum. */
+export function enumOf({ enumeration }: FieldShape, name: string): Enum | undefined {
+  if (enumeration !== undefined) {
+    const short = enumeration.name.slice(enumeration.name.lastIndexOf(".") + 1);
+    return { prefix: `${snakeCase(short).slice(1).toUpperCase()}_`, values: enumeration.values };
+  }
+  const [, prefix, values] = enums.find(([pattern]) => pattern.test(name)) ?? [];
+  return prefix === undefined || values === undefined ? undefined : { prefix, values };
+}
+
+export function enumNames(
+  field: FieldShape,
+  name: string,
+): ReadonlyMap<number, string> | undefined {
+  const found = enumOf(field, name);
+  if (found === undefined) return undefined;
+  return new Map(
+    Object.entries({ unspecified: 0, ...found.values }).map(([short, number]) => [
+      number,
+      found.prefix + snakeCase(short).toUpperCase(),
+    ]),
+  );
+}

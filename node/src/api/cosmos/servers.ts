@@ -1,0 +1,56 @@
+/** Cosmos REST and gRPC, over one list of methods. */
+import { GrpcServer, type Method } from "#api/grpc";
+import type { RpcServer } from "#api/http";
+import { createNetwork } from "#validator/app";
+import type { ChainAccess } from "#validator/engine";
+import { knownTypes } from "./gateway-json.ts";
+import { cosmosMethods, heightHeader, type CosmosMethod } from "./methods.ts";
+import { createRestServer, type RestParts } from "./rest-server.ts";
+import { statusOf } from "./status.ts";
+
+interface CosmosServers {
+  rest(settings: RestParts["settings"]): RpcServer;
+  grpc(settings: Pick<RestParts["settings"], "listen" | "bodyBytesMax">): RpcServer;
+}
+
+/** The newest modules are listed. One that the chain lacks answers `UNIMPLEMENTED`. */
+export function cosmosServers(
+  chain: ChainAccess,
+  world: Pick<RestParts, "held" | "clock" | "timers" | "log">,
+): CosmosServers {
+  const network = createNetwork();
+  const { modules } = network.compose(network.versionsNewest);
+  const methods = cosmosMethods(chain, modules);
+  return {
+    rest: (settings) =>
+      createRestServer({ ...world, methods, known: knownTypes(modules), settings }),
+    grpc({ listen, bodyBytesMax }) {
+      const server = new GrpcServer({
+        ...listen,
+        methods: Object.fromEntries(methods.map((method) => [method.path, grpcMethod(method)])),
+        messageBytesMax: bodyBytesMax,
+        log: world.log,
+        statusOf,
+      });
+      const start = async (): Promise<number> => {
+        await server.listen();
+        return server.address.port;
+      };
+      return { start, stop: () => server.close() };
+    },
+  };
+}
+
+function grpcMethod(method: CosmosMethod): Method {
+  return {
+    kind: "unary",
+    wires: method.wires,
+    isRepeatable: () => !method.path.endsWith("/BroadcastTx"),
+    async answer(request, caller) {
+      const asked = caller.header(heightHeader);
+      const { response, height } = await method.answer({ request, height: asked, client: "grpc" });
+      caller.setHeader(heightHeader, height.toString());
+      return response;
+    },
+  };
+}

@@ -1,0 +1,103 @@
+/**
+ * One real network for unmodified cosmpy (`testnet/tools/install-programs.sh`), and for the
+ * certificates that its validators make by themselves meanwhile.
+ */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, before, describe, it } from "mocha";
+import { defined } from "@pyralog/chain/base";
+import { JsonNode } from "@pyralog/chain/types";
+import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
+
+const python = join(import.meta.dirname, "../../tools/.bin/cosmpy/bin/python");
+const skipped = existsSync(python) ? "" : " (skipped: run testnet/tools/install-programs.sh)";
+
+describe("a local network", function () {
+  this.timeout(180_000);
+  let home: string;
+  let network: LocalNetwork;
+
+  before(async () => {
+    home = aHome();
+    const patch = join(home, "patch.json");
+    writeFileSync(patch, '{"app_state": {"checkpoints": {"params": {"interval": "5"}}}}');
+    const args = [`--genesis=${patch}`];
+    network = await startLocalNetwork({ home: join(home, "network"), clusters: 2, args });
+  });
+
+  after(async () => {
+    await network.stop();
+    removeHome(home);
+  });
+
+  for (const [protocol, name] of [
+    ["rest", "alice"],
+    ["grpc", "bob"],
+  ] as const) {
+    it(`lets cosmpy pay and stake over ${protocol}${skipped}`, function () {
+      if (skipped !== "") {
+        assert.notEqual(process.env["CI"], "true", "cosmpy must be there under CI=true");
+        this.skip();
+      }
+      const { chainId, clusters, accounts } = network.ready;
+      const { rest, grpc } = defined(clusters[0]?.nodes[0], "there is a node");
+      const url = protocol === "rest" ? `rest+${rest}` : `grpc+http://${grpc}`;
+      const input = accounts.find((account) => account.name === name)?.mnemonic ?? "";
+      const script = join(import.meta.dirname, "cosmos/use-cosmpy.py");
+      const output = execFileSync(python, [script, url, chainId], { input, encoding: "utf8" });
+      assert.deepEqual(JSON.parse(output), {
+        received: 1234,
+        staked: "3000000000000000000",
+        unbonding: "2000000000000000000",
+        memos: ["<b>"],
+        inBlock: true,
+        chainId,
+        application: "pyralog",
+      });
+    });
+  }
+
+  function finality(...args: readonly string[]): JsonNode {
+    const { status, stdout, stderr } = network.pyralog("proof", "finality", "--json", ...args);
+    assert.equal(status, 0, stdout + stderr);
+    return new JsonNode(JSON.parse(stdout));
+  }
+
+  async function blockHash(height: number): Promise<string> {
+    const answer = await fetch(`${network.rpc(1)}/block?height=${height}`);
+    return new JsonNode(await answer.json()).get("result").get("block_id").get("hash").text();
+  }
+
+  it("certifies checkpoints, which the wallet verifies from each kind of trust", async () => {
+    const file = join(home, "first.json");
+    const first = finality("--wait", "--output", file);
+    const height = first.get("height").int32();
+    assert.equal(first.get("headerHash").text(), await blockHash(height));
+    assert.equal(first.get("trust").text(), "none");
+    const signers = first.get("signersHash").text();
+    assert.equal(finality("--file", file, "--signers", signers).get("trust").text(), "signers");
+    const proved = finality(String(height), "--verify", "--trust", `1:${await blockHash(1)}`);
+    assert.equal(proved.get("trust").text(), "light-client");
+    assert.equal(
+      network.pyralog("stake", "delegate", "c0", "7pyr", "--from=carol", "--yes").status,
+      0,
+    );
+    const later = finality().get("height").int32() + 15;
+    const followed = finality(String(later), "--wait", "--after", file);
+    assert.equal(followed.get("trust").text(), "certificate");
+    assert.notEqual(followed.get("signersHash").text(), signers);
+  });
+
+  it("has the wallet refuse a certificate with too little stake, or of other signers", () => {
+    const file = join(home, "altered.json");
+    finality("--wait", "--output", file);
+    const other = network.pyralog("proof", "finality", "--file", file, "--signers", "0".repeat(64));
+    assert.match(other.stderr, /not the trusted/);
+    writeFileSync(file, readFileSync(file, "utf8").replace('"bitmap": "03"', '"bitmap": "01"'));
+    const short = network.pyralog("proof", "finality", "--file", file);
+    assert.match(short.stderr, /too little stake/);
+    assert.deepEqual([other.status, short.status], [7, 7]);
+  });
+});
