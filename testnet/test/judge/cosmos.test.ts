@@ -72,7 +72,7 @@ describe("a local network", function () {
 
   it("certifies checkpoints, which the wallet verifies from each kind of trust", async () => {
     const file = join(home, "first.json");
-    const first = finality("--wait", "--output", file);
+    const first = finality("--poll", "--output", file);
     const height = first.get("height").int32();
     assert.equal(first.get("headerHash").text(), await blockHash(height));
     assert.equal(first.get("trust").text(), "none");
@@ -85,14 +85,14 @@ describe("a local network", function () {
       0,
     );
     const later = finality().get("height").int32() + 15;
-    const followed = finality(String(later), "--wait", "--after", file);
+    const followed = finality(String(later), "--poll", "--after", file);
     assert.equal(followed.get("trust").text(), "certificate");
     assert.notEqual(followed.get("signersHash").text(), signers);
   });
 
   it("has the wallet refuse a certificate with too little stake, or of other signers", () => {
     const file = join(home, "altered.json");
-    finality("--wait", "--output", file);
+    finality("--poll", "--output", file);
     const other = network.pyralog("proof", "finality", "--file", file, "--signers", "0".repeat(64));
     assert.match(other.stderr, /not the trusted/);
     writeFileSync(file, readFileSync(file, "utf8").replace('"bitmap": "03"', '"bitmap": "01"'));

@@ -10,7 +10,7 @@ export function defineFinality(proof: Command): void {
     .option("--after <file>", "an earlier certificate that you trust")
     .option("--file <file>", "verify a saved certificate, and ask no node")
     .option("--output <file>", "save the certificate")
-    .option("--wait", "wait until there is a certificate")
+    .option("--poll", "wait until there is a certificate")
     .action(
       run(({ commands, context, args: [height], own }) =>
         commands.proveFinality(context, {
@@ -19,7 +19,7 @@ export function defineFinality(proof: Command): void {
           after: givenIn(own["after"]),
           file: givenIn(own["file"]),
           output: givenIn(own["output"]),
-          wait: own["wait"] === true,
+          wait: own["poll"] === true,
         }),
       ),
     );

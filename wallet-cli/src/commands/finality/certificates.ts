@@ -54,7 +54,7 @@ export async function awaitCertificate(
     const due = /next is due at (\d+)/.exec(found)?.[1];
     const isComing = due === undefined ? found.includes("not certified") : isAhead(height, due);
     if (!wait || !isComing) {
-      const message = isComing ? `${found}; add --wait to wait for it` : found;
+      const message = isComing ? `${found}; add --poll to wait for it` : found;
       throw new CommandError({ code: "NOT_FINAL", message });
     }
     if (found !== told) output.say(`Waiting: ${found}.`);

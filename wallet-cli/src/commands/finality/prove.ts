@@ -67,9 +67,9 @@ function checkOptions({ options }: Context, given: Given & { readonly wait: bool
     throw usage("give only one of --signers, --after and --verify");
   }
   if (file !== undefined && (height !== undefined || wait)) {
-    throw usage("--file takes neither a height nor --wait");
+    throw usage("--file takes neither a height nor --poll");
   }
-  if (wait && options.verify === true) throw usage("--verify cannot wait; leave out --wait");
+  if (wait && options.verify === true) throw usage("--verify cannot wait; leave out --poll");
 }
 
 /** With `--verify`, the context's RPC answers only what state proofs show. */
