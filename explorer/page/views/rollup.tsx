@@ -35,7 +35,7 @@ const batchColumns: readonly Column<Batch>[] = [
   },
   { name: "Data", look: "number extra", cell: ({ data }) => `${count(data.length)} B` },
   { name: "Block", look: "number", cell: (batch) => <BlockLink height={batch.height} /> },
-  { name: "Age", look: "number extra", cell: ({ time }) => <Ago ms={Number(time) * 1_000} /> },
+  { name: "Age", look: "number extra", cell: ({ time }) => <Ago ms={Number(time / 1_000_000n)} /> },
 ];
 
 export function View(): VNode {
@@ -166,7 +166,7 @@ function Pipeline({ rollup }: { rollup: Rollup }): VNode {
         <strong>
           {count(rollup.batches)} {rollup.batches === 1n ? "batch" : "batches"}
         </strong>
-        <span class="muted small">With their data on the chain</span>
+        <span class="muted small">Data posted on the chain</span>
       </li>
     </ol>
   );
@@ -184,7 +184,7 @@ function Queue({ rollup }: { rollup: Rollup }): VNode {
   const oldest = value?.entries[0];
   if (from === queueTail) return <>Empty</>;
   if (oldest === undefined) return <>…</>;
-  const age = duration(nowMs.value / 1_000 - Number(oldest.time));
+  const age = duration(nowMs.value / 1_000 - Number(oldest.time / 1_000_000_000n));
   const left = rollup.overdue
     ? "past its deadline"
     : `${duration(Number(rollup.secondsLeft))} before its deadline`;

@@ -225,6 +225,8 @@ function signing(): void {
     const suggested = await installKeplr(visitor.page, account("bob"));
     await connects("Keplr");
     assert.equal(suggested[0]?.rpc, node().rpc);
+    const balances = `/cosmos/bank/v1beta1/balances/${account("bob").address}`;
+    assert.equal((await fetch(suggested[0].rest + balances)).status, 200);
     assert.ok(suggested[0].features.includes("eth-secp256k1-cosmos"));
     await delegates("20");
     await votes("no");

@@ -1,4 +1,5 @@
 /** What the explorer's map needs from the cluster's thread. */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { etcd } from "@pyralog/chain/codec";
 import type { MapLink, MapMember } from "@pyralog/explorer/api";
 import type { ClusterMember } from "#cluster/drivers";
@@ -18,22 +19,26 @@ export interface ClusterSource {
   describe?: () => Promise<ClusterDescription>;
 }
 
-/** Returns a function that answers at once, with what discovery found at the call before. */
+/** Discovery probes dead nodes for longer than a live map can wait. */
+const listingMsMax = { first: 5_000, later: 300 };
+
+/** Returns a function that falls back on what discovery found at the call before. */
 export function describeCluster(parts: {
   readonly member: ClusterMember;
   readonly replicator: Replicator;
   readonly federation: ClusterFederation;
-}): () => ClusterDescription {
+}): () => Promise<ClusterDescription> {
   const { member, replicator, federation } = parts;
   let known: readonly etcd.KnownCluster[] = [];
-  let isListing = false;
+  let listing: Promise<void> | undefined;
+  let waitMs = listingMsMax.first;
   const list = async (): Promise<void> => {
-    isListing = true;
     known = await federation.directory.then((directory) => directory.list()).catch(() => []);
-    isListing = false;
+    listing = undefined;
   };
-  return () => {
-    if (!isListing) void list();
+  return async () => {
+    await Promise.race([(listing ??= list()), sleep(waitMs, undefined, { ref: false })]);
+    waitMs = listingMsMax.later;
     const { leader } = member.status();
     const members = member.members().map(({ id, name, isLearner, peerUrls: [url = ""] }) => {
       return { id: peerFromUrl(url)?.node ?? "", name, isLearner, isLeader: id === leader };

@@ -28,7 +28,7 @@ import type { Disk, Table } from "#ports";
 import { startFederation } from "../federation/cluster-federation.ts";
 import { answerRead } from "../storage/answer-read.ts";
 import { clientUrlsOf, hostNamesOf } from "./client-urls.ts";
-import { describeCluster } from "./describe-cluster.ts";
+import { describeCluster, type ClusterDescription } from "./describe-cluster.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
 import { ThreadChain } from "./thread-chain.ts";
 import {
@@ -65,7 +65,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   parentPort.on("message", (call: ClusterCall) => {
     if (call.kind === "links") links.set(call.conditions);
     else if (call.kind === "stop") void stop();
-    else if (call.kind === "describe") tell({ kind: "described", description: describe() });
+    else if (call.kind === "describe") void describe().then(tellDescription, failed);
     else if (call.kind === "key") tell(answerRead(call, member));
     else chain.hear(call);
   });
@@ -167,4 +167,8 @@ function foundersOf({ config, moniker }: ClusterOrder, self: string): readonly e
     clientUrls: [],
     isLearner: false,
   }));
+}
+
+function tellDescription(description: ClusterDescription): void {
+  tell({ kind: "described", description });
 }
