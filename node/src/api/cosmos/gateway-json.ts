@@ -42,6 +42,8 @@ export const decodeRules = { depthMax: executionLimits.signersDepthMax + 4 };
 const renamed: ReadonlyMap<string, string> = new Map([
   ["tendermint.types.BlockID.parts", "part_set_header"],
   ["tendermint.types.Validator.public_key", "pub_key"],
+  ["tendermint.types.Evidence.duplicate_vote", "duplicate_vote_evidence"],
+  ["tendermint.types.Evidence.light_client_attack", "light_client_attack_evidence"],
   ["cosmos.auth.v1beta1.BaseAccount.public_key", "pub_key"],
 ]);
 
