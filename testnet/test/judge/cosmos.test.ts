@@ -32,21 +32,30 @@ describe("a local network", function () {
     removeHome(home);
   });
 
-  for (const [protocol, name] of [
-    ["rest", "alice"],
-    ["grpc", "bob"],
-  ] as const) {
+  for (const protocol of ["rest", "grpc"]) {
     it(`lets cosmpy pay and stake over ${protocol}${skipped}`, function () {
       if (skipped !== "") {
         assert.notEqual(process.env["CI"], "true", "cosmpy must be there under CI=true");
         this.skip();
       }
-      const { chainId, clusters, accounts } = network.ready;
+      const { chainId, clusters } = network.ready;
       const { rest, grpc } = defined(clusters[0]?.nodes[0], "there is a node");
       const url = protocol === "rest" ? `rest+${rest}` : `grpc+http://${grpc}`;
-      const input = accounts.find((account) => account.name === name)?.mnemonic ?? "";
+      const wallet = join(import.meta.dirname, "../../../wallet-cli/bin/pyralog.js");
+      const fund = [
+        process.execPath,
+        wallet,
+        `--home=${network.home}`,
+        "--from=alice",
+        "--yes",
+        "tx",
+        "send",
+      ];
       const script = join(import.meta.dirname, "cosmos/use-cosmpy.py");
-      const output = execFileSync(python, [script, url, chainId], { input, encoding: "utf8" });
+      const output = execFileSync(python, [script, url, chainId, ...fund], {
+        encoding: "utf8",
+        stdio: "pipe",
+      });
       assert.deepEqual(JSON.parse(output), {
         received: 1234,
         staked: "3000000000000000000",
@@ -69,6 +78,15 @@ describe("a local network", function () {
     const answer = await fetch(`${network.rpc(1)}/block?height=${height}`);
     return new JsonNode(await answer.json()).get("result").get("block_id").get("hash").text();
   }
+
+  it("answers the tendermint service through abci_query too", async () => {
+    for (const name of ["GetNodeInfo", "GetLatestBlock", "GetLatestValidatorSet"]) {
+      const path = `"/cosmos.base.tendermint.v1beta1.Service/${name}"`;
+      const answer = await fetch(`${network.rpc(1)}/abci_query?path=${path}`);
+      const response = new JsonNode(await answer.json()).get("result").get("response");
+      assert.ok(response.get("value").base64().length > 0, name);
+    }
+  });
 
   it("certifies checkpoints, which the wallet verifies from each kind of trust", async () => {
     const file = join(home, "first.json");

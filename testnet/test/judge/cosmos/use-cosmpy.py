@@ -1,13 +1,14 @@
-"""Pays and stakes with cosmpy. Arguments: URL, chain id. The mnemonic is on standard input."""
+"""Pays and stakes with cosmpy. Arguments: URL, chain id, and a command that pays ADDRESS AMOUNT."""
 
 import json
+import subprocess
 import sys
 
 from cosmpy.aerial.client import LedgerClient, NetworkConfig
 from cosmpy.aerial.wallet import LocalWallet
 from cosmpy.protos.cosmos.tx.v1beta1 import service_pb2 as txs
 
-url, chain_id = sys.argv[1:]
+url, chain_id, *fund = sys.argv[1:]
 client = LedgerClient(
     NetworkConfig(
         chain_id=chain_id,
@@ -19,7 +20,8 @@ client = LedgerClient(
     query_interval_secs=0.2,
     query_timeout_secs=60,
 )
-wallet = LocalWallet.from_mnemonic(sys.stdin.read(), prefix="pyr")
+wallet = LocalWallet.generate(prefix="pyr")
+subprocess.run([*fund, str(wallet.address()), "20pyr"], check=True, stdout=sys.stderr)
 recipient = LocalWallet.generate(prefix="pyr").address()
 validator = client.query_validators()[0].address
 
