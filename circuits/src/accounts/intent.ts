@@ -19,6 +19,7 @@ import { refusal, type Checked } from "./accounts-error.ts";
 import { amountEnd, feeEnd, isBelow, nonceEnd, ownerBytes } from "./limits.ts";
 import { kindCodes, termsOf } from "./operation.ts";
 import { isSignedBy, sign, type CurvePoint, type RollupKeys, type Signature } from "./signature.ts";
+import { isDigestSignedBy, signDigest, type StarkKeys } from "./stark-signature.ts";
 
 export type Action =
   | { readonly kind: "transfer"; readonly recipient: Uint8Array; readonly amount: bigint }
@@ -51,27 +52,49 @@ export function domainOf(rollup: { readonly chainId: string; readonly rollupId: 
 /** @throws AccountsError if a field is out of range */
 export function signIntent(
   intent: Intent,
-  { keys, domain }: { readonly keys: RollupKeys; readonly domain: bigint },
+  { keys, domain }: { readonly keys: RollupKeys | StarkKeys; readonly domain: bigint },
 ): SignedIntent {
   const checked = checkRanges(intent);
   if (checked.kind === "refused") throw checked.error;
-  const signature = sign(intentHashOf(intent, domain), keys);
+  const signature =
+    "secretKey" in keys
+      ? signDigest(intentDigestOf(intent, domain), keys)
+      : sign(intentHashOf(intent, domain), keys);
   return { ...intent, publicKey: keys.publicKey, signature };
 }
 
 /** Makes the checks that need no state. Whether the key is the account's is checked later. */
 export function verifyIntent(signed: SignedIntent, domain: bigint): Checked<VerifiedIntent> {
+  return verifyWith(signed, () => isSignedBy(intentHashOf(signed, domain), signed));
+}
+
+/** As `verifyIntent`, for a STARK rollup. */
+export function verifyStarkIntent(signed: SignedIntent, domain: bigint): Checked<VerifiedIntent> {
+  return verifyWith(signed, () => isDigestSignedBy(intentDigestOf(signed, domain), signed));
+}
+
+function verifyWith(signed: SignedIntent, isSigned: () => boolean): Checked<VerifiedIntent> {
   const checked = checkRanges(signed);
   if (checked.kind === "refused") return checked;
-  if (isSignedBy(intentHashOf(signed, domain), signed)) return ok(brand<VerifiedIntent>(signed));
+  if (isSigned()) return ok(brand<VerifiedIntent>(signed));
   return refusal("SIGNATURE_INVALID", "The signature is not valid for this chain and rollup.");
+}
+
+/** What is signed in a STARK rollup: the words of `intentHashOf`, under SHA-256. */
+export function intentDigestOf(intent: Intent, domain: bigint): Uint8Array {
+  const words = wordsOf(intent, domain).map((word) => bigEndian(word, 32));
+  return sha256(concatBytes([bytesFromText("pyralog.rollup.stark.intent.v1"), ...words]));
 }
 
 /** The message that is signed. It also serves as the operation's identifier. */
 export function intentHashOf(intent: Intent, domain: bigint): bigint {
+  return poseidon5(wordsOf(intent, domain));
+}
+
+function wordsOf(intent: Intent, domain: bigint): bigint[] {
   const { owner, nonce, fee } = intent;
   const terms = termsOf({ kind: BigInt(kindCodes[intent.kind]), amount: amountOf(intent), fee });
-  return poseidon5([domain, terms, fieldFromOwner(owner), nonce, targetOf(intent)]);
+  return [domain, terms, fieldFromOwner(owner), nonce, targetOf(intent)];
 }
 
 export function amountOf(action: Action): bigint {

@@ -18,6 +18,10 @@ export const feeEnd = 2n ** 64n;
 export const nonceEnd = 2n ** 64n;
 
 export const batchSizeDefault = 3;
+/** Larger circuits exceed the memory of the circom compiler. */
+export const groth16BatchSizeMax = 64;
+export const starkBatchSizeDefault = 128;
+export const starkBatchSizeMax = 256;
 /** The most operations that batch data may hold, whatever the circuit's size. */
 export const operationsMax = 1024;
 

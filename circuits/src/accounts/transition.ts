@@ -9,6 +9,8 @@ import { amountOf, type VerifiedIntent } from "./intent.ts";
 import { accountsMax, amountEnd, isBelow, leavesMax, ownerBytes } from "./limits.ts";
 import type { Operation } from "./operation.ts";
 import { keyHashOf } from "./signature.ts";
+import type { AccountHeader } from "./stark-leaf.ts";
+import { compress, starkKeyHashOf } from "./stark-signature.ts";
 
 interface Deposit {
   readonly kind: "deposit";
@@ -52,24 +54,38 @@ export function replayBatch(start: AccountTree, data: Uint8Array): Checked<Accou
 export function debited(tree: AccountTree, operation: Operation): AccountTree {
   if (operation.kind === "deposit") return tree;
   const sender = defined(tree.at(operation.from), "the sender has an account");
-  return tree.with(operation.from, {
+  const balance = sender.balance - costOf(operation);
+  return tree.with(operation.from, { ...debitedHeader(sender, operation), balance });
+}
+
+export function debitedHeader(sender: AccountHeader, operation: Operation): AccountHeader {
+  return {
     ...sender,
-    balance: sender.balance - costOf(operation),
     nonce: sender.nonce + (operation.kind === "forcedExit" ? 0n : 1n),
     dataRoot: operation.kind === "commitment" ? operation.dataRoot : sender.dataRoot,
-  });
+  };
 }
 
 /** The second half: the recipient's leaf. */
-function credited(tree: AccountTree, operation: Operation): AccountTree {
+export function credited(tree: AccountTree, operation: Operation): AccountTree {
   if (!("to" in operation)) return tree;
   const { to, opens, amount } = operation;
-  const recipient: Account =
+  const before = opens === undefined ? tree.at(to) : undefined;
+  const balance = (before?.balance ?? 0n) + amount;
+  return tree.with(to, { ...creditedHeader(before, operation), balance });
+}
+
+/** `before` is undefined if the operation opens the account. */
+export function creditedHeader(
+  before: AccountHeader | undefined,
+  operation: Extract<Operation, { readonly to: number }>,
+): AccountHeader {
+  const { opens } = operation;
+  const recipient =
     opens === undefined
-      ? defined(tree.at(to), "the recipient has an account")
-      : { owner: opens, keyHash: 0n, balance: 0n, nonce: 0n, dataRoot: 0n };
-  const keyHash = operation.kind === "deposit" ? operation.keyHash : recipient.keyHash;
-  return tree.with(to, { ...recipient, keyHash, balance: recipient.balance + amount });
+      ? defined(before, "the recipient has an account")
+      : { owner: opens, keyHash: 0n, nonce: 0n, dataRoot: 0n };
+  return operation.kind === "deposit" ? { ...recipient, keyHash: operation.keyHash } : recipient;
 }
 
 function depositOf(tree: AccountTree, { owner, amount, keyHash }: Deposit): Checked<Operation> {
@@ -90,6 +106,13 @@ function debitOf(tree: AccountTree, request: Exclude<Request, Deposit>): Checked
   if (request.kind === "forcedExit") {
     return ok({ kind: "forcedExit", from, amount: sender.balance });
   }
+  const { publicKey } = request;
+  const keyHash =
+    tree.system === "stark" ? starkKeyHashOf(compress(publicKey)) : keyHashOf(publicKey);
+  if (keyHash !== sender.keyHash) {
+    const remedy = "A deposit, even of 0, registers it.";
+    return refusal("KEY_MISMATCH", `This is not the account's signing key. ${remedy}`);
+  }
   const allowed = checkSender(sender, request);
   if (allowed.kind === "refused") return allowed;
   const { kind, fee } = request;
@@ -100,11 +123,7 @@ function debitOf(tree: AccountTree, request: Exclude<Request, Deposit>): Checked
   return ok({ kind, from, ...target, amount: request.amount, fee });
 }
 
-function checkSender({ keyHash, nonce, balance }: Account, intent: VerifiedIntent): Checked<void> {
-  if (keyHash !== keyHashOf(intent.publicKey)) {
-    const remedy = "A deposit, even of 0, registers it.";
-    return refusal("KEY_MISMATCH", `This is not the account's signing key. ${remedy}`);
-  }
+function checkSender({ nonce, balance }: Account, intent: VerifiedIntent): Checked<void> {
   if (nonce !== intent.nonce) {
     return refusal("NONCE_MISMATCH", `The account's next nonce is ${nonce}, not ${intent.nonce}.`);
   }
@@ -138,7 +157,7 @@ function canCredit(tree: AccountTree, operation: Operation): boolean {
   return to === tree.count && tree.indexOf(opens) === undefined;
 }
 
-function costOf(operation: Operation): bigint {
+export function costOf(operation: Operation): bigint {
   return (
     ("amount" in operation ? operation.amount : 0n) + ("fee" in operation ? operation.fee : 0n)
   );

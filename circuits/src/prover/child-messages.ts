@@ -4,6 +4,7 @@ import type { CircuitInput } from "./circuit.ts";
 import type { CircuitSignals } from "./custom/signals.ts";
 import type { CachedFile } from "./key-cache.ts";
 import type { Proved } from "./prove-input.ts";
+import type { StarkTask } from "./prove-stark.ts";
 import type { ProverErrorCode } from "./prover-error.ts";
 import type { Build, KeyReference } from "./proving-files.ts";
 import type { ProverSettings } from "./settings.ts";
@@ -13,6 +14,7 @@ export type ProverTask =
   | { readonly kind: "prepare" }
   | { readonly kind: "describe" }
   | { readonly kind: "setup" }
+  | ({ readonly kind: "stark" } & StarkTask)
   | { readonly kind: "prove"; readonly input: CircuitInput };
 
 export interface ProverOrder extends Pick<Build, "label" | "sources" | "expected" | "scratch"> {
@@ -43,6 +45,7 @@ export interface ProverResults {
   readonly describe: CircuitSignals;
   readonly setup: PreparedKey;
   readonly prove: Proved;
+  readonly stark: Uint8Array;
 }
 
 export type ProverNews<Result = ProverResults[keyof ProverResults]> =

@@ -5,6 +5,7 @@ import { freshKey } from "./custom/fresh-key.ts";
 import { readSignals } from "./custom/signals.ts";
 import { isFromSystem, KeyCache } from "./key-cache.ts";
 import { proveInput } from "./prove-input.ts";
+import { proveStarkHere } from "./prove-stark.ts";
 import { ProverError } from "./prover-error.ts";
 import { compiledFile, openProvingFiles, type Build } from "./proving-files.ts";
 import { withVerificationKey } from "./verification-key-json.ts";
@@ -19,6 +20,7 @@ function see(stage: string, done: number): void {
 
 async function carryOut(order: ProverOrder): Promise<ProverResults[keyof ProverResults]> {
   const { task, key, settings, folders } = order;
+  if (task.kind === "stark") return proveStarkHere(task, see);
   const build: Build = { ...order, cache: new KeyCache(folders), threads: settings.threads, see };
   const blameFolder = (error: unknown): never => {
     if (!isFromSystem(error)) throw error;

@@ -1,8 +1,10 @@
 /**
  * Groth16 proofs for the join-split and the rollup, each made in a child process. Proving keys are
  * too large to ship: a development key is generated at first use, and a ceremony's key is loaded
- * from a file or URL. Both are cached per user.
+ * from a file or URL. Both are cached per user. STARKs are made the same way, and need no key.
  */
+import { concatBytes } from "@pyralog/chain/base";
+import type { StarkInput } from "@pyralog/circuits/accounts";
 import { faultOf, type JoinSplit } from "@pyralog/circuits/notes";
 import type { CompiledFiles, PreparedKey } from "./child-messages.ts";
 import { readSources } from "./circuit-sources.ts";
@@ -47,6 +49,16 @@ export async function proveCircuit(
 ): Promise<Proved> {
   const proved = await runProver({ ...textOf(circuit), task: { kind: "prove", input } }, options);
   return { ...proved, proof: Uint8Array.from(proved.proof) };
+}
+
+/** The STARK has been verified. @throws ProverError */
+export async function proveStark(
+  { statement, witness, prefix }: StarkInput,
+  options: Pick<ProverOptions, "progress" | "signal"> = {},
+): Promise<Uint8Array> {
+  const noCircuit = { label: "stark", sources: new Map<string, string>(), expected: undefined };
+  const task = { kind: "stark", statement, witness } as const;
+  return concatBytes([prefix, await runProver({ ...noCircuit, task }, options)]);
 }
 
 /** Generates or loads the proving key if it is not cached. @throws ProverError */

@@ -6,6 +6,7 @@ import {
   applyRequest,
   decodeBatch,
   replayBatch,
+  systemOf,
   type Intent,
   type Operation,
   type Request,
@@ -45,6 +46,7 @@ const attemptsMax = 20;
 export class RollupReader {
   readonly rollupId: bigint;
   readonly #query: QueryChain;
+  /** An empty tree is replaced once the rollup's proof system is known. */
   #checkpoint: Checkpoint;
   #queue: QueuedRequest[] = [];
 
@@ -64,6 +66,9 @@ export class RollupReader {
       const { rollup } = await queryRollup(this.#query, { name: "Rollup", request });
       // Behind one URL may stand several nodes, some a few blocks behind the others.
       if (rollup === undefined || rollup.batches < this.#checkpoint.batches) continue;
+      if (this.#checkpoint.batches === 0n) {
+        this.#checkpoint = { batches: 0n, tree: AccountTree.empty(systemOf(rollup)) };
+      }
       const isWhole = (await this.#replayTo(rollup, seen)) && (await this.#readQueue(rollup));
       if (isWhole) return { rollup, tree: this.#checkpoint.tree, queue: [...this.#queue] };
     }

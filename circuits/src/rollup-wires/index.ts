@@ -41,8 +41,9 @@ export const forceExitWire = message(name("MsgForceExit"), {
 export const provedBatchWire = message(name("ProvedBatch"), {
   data: bytes(1),
   newRoot: bytes(2),
-  /** The circuit's Poseidon hash of the data. */
+  /** The circuit's Poseidon hash of the data; empty for a STARK. */
   dataHash: bytes(3),
+  /** Groth16's 256 bytes; or the accounts' headers, the signatures and a STARK. */
   proof: bytes(4),
 });
 export type ProvedBatch = MessageValue<typeof provedBatchWire>;
@@ -72,12 +73,21 @@ export const exitWire = message(name("MsgExit"), {
   balance: string(5),
   nonce: uint64(6),
   dataRoot: bytes(7),
-  /** Seven siblings for each level, from the leaf upwards. */
+  /** From the leaf upwards: seven siblings a level, or in a STARK rollup one. */
   path: byteStrings(8),
 });
 
-/** Opens a rollup with the active key of the circuit `rollup-BATCH_SIZE`. */
+/** Opens a rollup. One of Groth16 takes the active key of the circuit `rollup-BATCH_SIZE`. */
 export const openRollupWire = message(name("MsgOpenRollup"), {
+  authority: string(1),
+  /** For `stark`, 0 means 128. */
+  batchSize: uint32(2),
+  /** `groth16` (also if empty), `stark`, or `auto` to choose by the batch size. */
+  proofSystem: string(3),
+});
+
+/** Before the upgrade `proofs`, when a transaction with a proof system does not decode. */
+export const firstOpenRollupWire = message(name("MsgOpenRollup"), {
   authority: string(1),
   batchSize: uint32(2),
 });
@@ -125,6 +135,8 @@ export const rollupWire = message(name("Rollup"), {
   secondsLeft: uint64(13),
   /** The coins that the module holds for it: `balances` plus `queued`. */
   escrow: string(14),
+  /** `groth16` or `stark`. A STARK rollup's `keyId` names its AIR, and is in no registry. */
+  proofSystem: string(15),
 });
 export type Rollup = MessageValue<typeof rollupWire>;
 

@@ -5,7 +5,7 @@
 import { equalBytes, fromBigEndian, latin1FromBytes } from "@pyralog/chain/base";
 import type { Context } from "@pyralog/chain/execution";
 import { createAddress, type Address } from "@pyralog/chain/types";
-import { accountsMax, decodeBatch, operationBytesMax, type Operation } from "#accounts";
+import { accountsMax, decodeBatch, operationBytesMax, systemOf, type Operation } from "#accounts";
 import type { QueueEntry } from "#rollup-wires";
 import { requirePayable, type RollupServices } from "./escrow.ts";
 import type { Submission, SubmittedBatch } from "./messages.ts";
@@ -38,6 +38,9 @@ export function checkBatches(
 ): CheckedSubmission {
   const rollup = requireOpen(context.store, submission.rollupId);
   const { firstBatch, oldRoot } = submission;
+  if (submission.system !== systemOf(rollup)) {
+    throw refusal("BATCH_INVALID", `rollup ${rollup.id} takes ${systemOf(rollup)} proofs`);
+  }
   if (firstBatch !== rollup.batches) {
     throw refusal("BATCH_STALE", `the next batch is ${rollup.batches}, not ${firstBatch}`);
   }

@@ -2,6 +2,7 @@
 import { base64FromBytes, type Work } from "@pyralog/chain/base";
 import { exportList, type CoinKeeper, type QueryContext } from "@pyralog/chain/execution";
 import { createAddress, type JsonObject } from "@pyralog/chain/types";
+import { systemOf } from "#accounts";
 import { batchWire, queueEntryWire } from "#rollup-wires";
 import { allRollups, unowned } from "./invariants.ts";
 import { paramsToJson, readParams } from "./params.ts";
@@ -22,6 +23,7 @@ export function* exportGenesis(context: QueryContext, coins: CoinKeeper): Work<J
 
 function* exportRollup({ store, block }: QueryContext, rollup: Rollup): Work<JsonObject> {
   return {
+    ...(systemOf(rollup) === "stark" && { proof_system: "stark" }),
     batch_size: rollup.batchSize,
     key_id: rollup.keyId,
     next_key_id: rollup.nextKeyId,

@@ -2,16 +2,18 @@
  * The rollups in the genesis document. Deadlines start afresh: signatures and proofs in progress
  * were bound to the old chain's id.
  */
-import { emptyBytes } from "@pyralog/chain/base";
+import { emptyBytes, fromBigEndian } from "@pyralog/chain/base";
 import { GenesisNode, type Context } from "@pyralog/chain/execution";
-import { batchSizeDefault, decodeBatch, type Operation } from "#accounts";
+import { batchSizeDefault, decodeBatch, systemOf, type Operation } from "#accounts";
 import { rollupCircuit } from "#key-wires";
 import { fieldFromBytes } from "#notes";
 import { activeKeyId, addDevelopmentKey, findKey, hasCircuit } from "#proof-keys";
+import { isDigest, starkKeyId } from "#stark";
 import { hasRoomFor, type RollupServices } from "./escrow.ts";
 import { unowned } from "./invariants.ts";
 import { emptyRollup, liveRollupsMax } from "./lifecycle.ts";
-import { batchSizeMax, paramsFromGenesis, writeParams } from "./params.ts";
+import { checkOpening } from "./opening.ts";
+import { paramsFromGenesis, writeParams } from "./params.ts";
 import { append, restartDeadline } from "./queue.ts";
 import {
   Accounts,
@@ -31,17 +33,26 @@ interface Item {
   readonly node: GenesisNode;
 }
 
+interface Start {
+  readonly genesis: GenesisNode;
+  readonly services: RollupServices;
+  readonly version: number;
+}
+
+/** A rollup's entry, and the module's version. */
+interface Written {
+  readonly node: GenesisNode;
+  readonly version: number;
+}
+
 /** A `dev` chain has one open rollup by default, also when an upgrade adds this module. */
-export function initGenesis(
-  context: Context,
-  { genesis, services }: { readonly genesis: GenesisNode; readonly services: RollupServices },
-): void {
+export function initGenesis(context: Context, { genesis, services, version }: Start): void {
   const { store, block } = context;
   writeParams(store, paramsFromGenesis(genesis.at("params"), block.chain));
   const written = genesis.at("rollups");
   const isDefault = written.isAbsent && block.chain.dev;
   const rollups = isDefault ? new GenesisNode(written.path, [{}]) : written;
-  for (const node of rollups.items()) addRollup(store, rollupFrom(context, node));
+  for (const node of rollups.items()) addRollup(store, rollupFrom(context, { node, version }));
   if (liveRollups(store).length > liveRollupsMax) {
     written.refuse(`write at most ${liveRollupsMax} open rollups`);
   }
@@ -54,8 +65,8 @@ export function initGenesis(
   }
 }
 
-function rollupFrom(context: Context, node: GenesisNode): Rollup {
-  let rollup = headerFrom(context, node);
+function rollupFrom(context: Context, { node, version }: Written): Rollup {
+  let rollup = headerFrom(context, { node, version });
   for (const item of node.at("batches").items()) rollup = addBatch(context, { rollup, node: item });
   for (const item of node.at("queue").items()) rollup = addEntry(context, { rollup, node: item });
   for (const item of node.at("exits").items()) rollup = addExit(context, { rollup, node: item });
@@ -64,20 +75,20 @@ function rollupFrom(context: Context, node: GenesisNode): Rollup {
   return restartDeadline(context, { ...rollup, escrow: rollup.balances + rollup.queued });
 }
 
-function headerFrom({ store, block }: Context, node: GenesisNode): Rollup {
-  const batchSize = Number(node.at("batch_size").whole(BigInt(batchSizeDefault)));
-  const most = batchSizeMax(block.chain);
-  if (batchSize < 1 || batchSize > most) node.at("batch_size").refuse(`write 1 to ${most}`);
-  const circuit = rollupCircuit(batchSize);
-  if (block.chain.dev && batchSize === batchSizeDefault && !hasCircuit(store, circuit)) {
-    addDevelopmentKey(store, circuit);
+function headerFrom(context: Context, { node, version }: Written): Rollup {
+  const { store, block } = context;
+  const proofSystem = version === 1 ? "" : node.at("proof_system").text("");
+  const usual = proofSystem === "stark" ? 0n : BigInt(batchSizeDefault);
+  const opening = { proofSystem, batchSize: Number(node.at("batch_size").whole(usual)) };
+  // An exported rollup may have been opened under the first version's limits, and hold coins.
+  const rules = node.at("batches").isAbsent ? version : 1;
+  const checked = checkOpening({ ...opening, version: rules }, block.chain);
+  if (checked.kind === "refused") {
+    return node.at(checked.error.field).refuse(`write ${checked.error.wanted}`);
   }
+  const { system, batchSize } = checked.value;
+  const keyId = system === "stark" ? starkKeyFrom(node) : keyFrom(context, { node, batchSize });
   const frozen = node.at("frozen").flag(false);
-  const keyId = node.at("key_id").text(activeKeyId(store, circuit) ?? "");
-  const key = findKey(store, keyId);
-  if (key?.key.circuit !== circuit || (key.revoked && !frozen)) {
-    node.at("key_id").refuse(`write a key for ${circuit} in app_state.proofkeys.keys`);
-  }
   const queueHead = node.at("queue_head").whole(0n);
   return {
     ...emptyRollup({ id: countRollups(store) + 1n, batchSize, keyId }),
@@ -89,6 +100,28 @@ function headerFrom({ store, block }: Context, node: GenesisNode): Rollup {
   };
 }
 
+function keyFrom(
+  { store, block }: Context,
+  { node, batchSize }: { readonly node: GenesisNode; readonly batchSize: number },
+): string {
+  const circuit = rollupCircuit(batchSize);
+  if (block.chain.dev && batchSize === batchSizeDefault && !hasCircuit(store, circuit)) {
+    addDevelopmentKey(store, circuit);
+  }
+  const keyId = node.at("key_id").text(activeKeyId(store, circuit) ?? "");
+  const key = findKey(store, keyId);
+  if (key?.key.circuit !== circuit || (key.revoked && !node.at("frozen").flag(false))) {
+    node.at("key_id").refuse(`write a key for ${circuit} in app_state.proofkeys.keys`);
+  }
+  return keyId;
+}
+
+function starkKeyFrom(node: GenesisNode): string {
+  const hasNoKey = node.at("key_id").text(starkKeyId) === starkKeyId;
+  if (hasNoKey && node.at("next_key_id").text("") === "") return starkKeyId;
+  return node.refuse("leave out key_id and next_key_id: a STARK rollup has no key");
+}
+
 function addBatch({ store }: Context, { rollup, node }: Item): Rollup {
   const { id, batches: number } = rollup;
   const data = node.at("data").bytes();
@@ -98,7 +131,7 @@ function addBatch({ store }: Context, { rollup, node }: Item): Rollup {
   if (operations.length === 0 || accounts === undefined) {
     return node.at("data").refuse("write the batches as they were exported, in order");
   }
-  const root = fieldFrom(node.at("root"));
+  const root = (systemOf(rollup) === "stark" ? digestFrom : fieldFrom)(node.at("root"));
   const [height, time] = [node.at("height").whole(0n), node.at("time").whole(0n)];
   writeBatch(store, { id, batch: { number, height, time, data, root }, operations });
   const balances = operations.reduce((sum, each) => sum + balanceChangeOf(each), rollup.balances);
@@ -157,4 +190,10 @@ function fieldFrom(node: GenesisNode): Uint8Array {
   const bytes = node.bytes();
   const isValid = fieldFromBytes(bytes) !== undefined;
   return isValid ? bytes : node.refuse("write 32 bytes below the field's order");
+}
+
+function digestFrom(node: GenesisNode): Uint8Array {
+  const bytes = node.bytes();
+  const isValid = bytes.length === 32 && isDigest(fromBigEndian(bytes));
+  return isValid ? bytes : node.refuse("write four Goldilocks elements of 8 bytes");
 }

@@ -4,6 +4,7 @@ import { defineMessage, requireAuthority, type MessageType } from "@pyralog/chai
 import {
   depositWire,
   exitWire,
+  firstOpenRollupWire,
   forceExitWire,
   freezeWire,
   openRollupWire,
@@ -17,9 +18,16 @@ import { checkParams, writeParams } from "./params.ts";
 import { queueDeposit, queueForcedExit } from "./queue.ts";
 import { proofsOwed, settle } from "./settle.ts";
 
-export function rollupMessages(services: RollupServices): readonly MessageType[] {
-  const common = [freeze, open, updateParams];
-  return [deposit(services), forceExit(services), submit(services), exit(services), ...common];
+export function rollupMessages(services: RollupServices, version: number): readonly MessageType[] {
+  return [
+    deposit(services),
+    forceExit(services),
+    submit(services, version),
+    exit(services, version),
+    freeze,
+    version === 1 ? firstOpen : open,
+    updateParams,
+  ];
 }
 
 function named<Wire extends { readonly name: string }>(wire: Wire) {
@@ -50,10 +58,10 @@ function forceExit(services: RollupServices): MessageType {
   });
 }
 
-function submit(services: RollupServices): MessageType {
+function submit(services: RollupServices, version: number): MessageType {
   return defineMessage({
     ...named(submitBatchesWire),
-    parse: parseSubmission,
+    parse: (message, addresses) => parseSubmission(message, { addresses, version }),
     signers: ({ submitter }) => [submitter],
     owed: (context, { parsed: submission }) => proofsOwed(context, { submission, services }),
     execute(context, submission) {
@@ -63,10 +71,10 @@ function submit(services: RollupServices): MessageType {
   });
 }
 
-function exit(services: RollupServices): MessageType {
+function exit(services: RollupServices, version: number): MessageType {
   return defineMessage({
     ...named(exitWire),
-    parse: parseExit,
+    parse: (message, addresses) => parseExit(message, { addresses, version }),
     signers: ({ sender }) => [sender],
     execute(context, message) {
       exitAccount(context, { ...message, services });
@@ -90,6 +98,20 @@ const freeze = defineMessage({
 
 const open = defineMessage({
   ...named(openRollupWire),
+  parse: ({ authority, ...opening }, addresses) => ({
+    authority: addresses.require(authority, "authority"),
+    ...opening,
+  }),
+  signers: ({ authority }) => [authority],
+  execute(context, { authority, ...opening }) {
+    requireAuthority(context, authority);
+    openRollup(context, { ...opening, version: 2 });
+    return {};
+  },
+});
+
+const firstOpen = defineMessage({
+  ...named(firstOpenRollupWire),
   parse: ({ authority, batchSize }, addresses) => ({
     authority: addresses.require(authority, "authority"),
     batchSize,
@@ -97,7 +119,7 @@ const open = defineMessage({
   signers: ({ authority }) => [authority],
   execute(context, { authority, batchSize }) {
     requireAuthority(context, authority);
-    openRollup(context, batchSize);
+    openRollup(context, { batchSize, proofSystem: "", version: 1 });
     return {};
   },
 });

@@ -14,15 +14,16 @@ import { rollupQueries } from "./queries.ts";
 
 export type { RollupServices } from "./escrow.ts";
 
-export function createRollupModule(services: RollupServices): Module {
+/** Version 2 adds STARK rollups, and refuses Groth16 batch sizes that cannot be proved. */
+export function createRollupModule(services: RollupServices, version = 2): Module {
   return {
     name: "rollup",
-    messages: rollupMessages(services),
+    messages: rollupMessages(services, version),
     queries: rollupQueries,
     accounts: [{ name: "rollup", permissions: [] }],
     invariants: rollupInvariants(services.coins),
     initGenesis(context, genesis) {
-      initGenesis(context, { genesis, services });
+      initGenesis(context, { genesis, services, version });
       return [];
     },
     exportGenesis: (context) => exportGenesis(context, services.coins),

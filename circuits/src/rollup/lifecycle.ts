@@ -1,13 +1,21 @@
 /** Opening and freezing a rollup, exits from a frozen one, and the work of every block. */
 import { defined, fromBigEndian, type Work } from "@pyralog/chain/base";
 import type { Context } from "@pyralog/chain/execution";
-import { emptyRoot, isAccountInTree } from "#accounts";
+import {
+  emptyRoot,
+  isAccountInStarkTree,
+  isAccountInTree,
+  starkEmptyRoot,
+  systemOf,
+} from "#accounts";
 import { rollupCircuit } from "#key-wires";
 import { bytesFromField } from "#notes";
 import { activeKeyId, advance, findKey, secondsLeftOf } from "#proof-keys";
+import { starkKeyId } from "#stark";
 import { payOut, type RollupServices } from "./escrow.ts";
 import type { Exit } from "./messages.ts";
-import { batchSizeMax, readParams } from "./params.ts";
+import { checkOpening, type Opening } from "./opening.ts";
+import { readParams } from "./params.ts";
 import { findEntry, ownerOf, removeHead, restartDeadline, valueOf } from "./queue.ts";
 import {
   Accounts,
@@ -26,23 +34,25 @@ import { exitKey, liveKey } from "./state-keys.ts";
 /** Together they bound the work of a block. */
 export const liveRollupsMax = 16;
 const refundsPerBlock = 64;
-/** Eight Poseidon hashes in `bigint`. */
+/** Eight Poseidon hashes in `bigint`, which take longer than a STARK rollup's 22 in WebAssembly. */
 const pathGas = 5_000_000;
 
 export function emptyRollup(of: Pick<Rollup, "id" | "batchSize" | "keyId">): Rollup {
   const counts = { batches: 0n, accounts: 0, queueHead: 0n, queueTail: 0n };
   const amounts = { balances: 0n, queued: 0n, escrow: 0n };
   const status = { frozen: false, deadline: undefined, nextKeyId: "", nextKeyFrom: 0n };
-  return { ...of, root: bytesFromField(emptyRoot), ...counts, ...amounts, ...status };
+  const root = bytesFromField(systemOf(of) === "stark" ? starkEmptyRoot : emptyRoot);
+  return { ...of, root, ...counts, ...amounts, ...status };
 }
 
 /** @throws TxError `MESSAGE_INVALID`, `KEY_MISSING`, `ROLLUP_FULL` */
-export function openRollup({ store, block, events }: Context, batchSize: number): void {
-  const most = batchSizeMax(block.chain);
-  if (batchSize < 1 || batchSize > most) {
-    throw refusal("MESSAGE_INVALID", `batch_size must be 1 to ${most}`);
+export function openRollup({ store, block, events }: Context, opening: Opening): void {
+  const checked = checkOpening(opening, block.chain);
+  if (checked.kind === "refused") {
+    throw refusal("MESSAGE_INVALID", `${checked.error.field} must be ${checked.error.wanted}`);
   }
-  const keyId = activeKeyId(store, rollupCircuit(batchSize));
+  const { system, batchSize } = checked.value;
+  const keyId = system === "stark" ? starkKeyId : activeKeyId(store, rollupCircuit(batchSize));
   if (keyId === undefined) throw refusal("KEY_MISSING", rollupCircuit(batchSize));
   if (liveRollups(store).length >= liveRollupsMax) {
     throw refusal("ROLLUP_FULL", `${liveRollupsMax} rollups are open`);
@@ -50,7 +60,7 @@ export function openRollup({ store, block, events }: Context, batchSize: number)
   const id = countRollups(store) + 1n;
   addRollup(store, emptyRollup({ id, batchSize, keyId }));
   const told = { rollup_id: id.toString(), batch_size: batchSize.toString(), key_id: keyId };
-  events.emit("rollup_open", told);
+  events.emit("rollup_open", opening.version === 1 ? told : { ...told, proof_system: system });
 }
 
 /** @throws TxError `NOT_OVERDUE` */
@@ -84,7 +94,8 @@ export function exitAccount(
   if (store.has(exitKey(id, address))) throw refusal("ALREADY_EXITED");
   gas.consume(pathGas, "Merkle path");
   const root = fromBigEndian(rollup.root);
-  if (!isAccountInTree({ root, index, account, path })) throw refusal("PATH_INVALID");
+  const isInTree = systemOf(rollup) === "stark" ? isAccountInStarkTree : isAccountInTree;
+  if (!isInTree({ root, index, account, path })) throw refusal("PATH_INVALID");
   if (amount > rollup.balances) throw refusal("ESCROW_EXCEEDED");
   store.write(exitKey(id, address), { codec: amountCodec, value: amount });
   const paid = payOut(context, { services, rollup, address, amount });
@@ -123,6 +134,7 @@ export function* maintainRollups(context: Context, services: RollupServices): Wo
  * whoever asked to exit during the delay is paid under the old key, however long the queue is.
  */
 function followKey(context: Context, before: Rollup): Rollup {
+  if (systemOf(before) === "stark") return before;
   const { store, events } = context;
   const active = activeKeyId(store, rollupCircuit(before.batchSize));
   if (active === before.keyId && before.nextKeyId === "") return before;

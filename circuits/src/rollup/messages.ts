@@ -1,10 +1,18 @@
 /** Stateless checks. Batch data is decoded later, once its gas is paid. */
+import { fromBigEndian } from "@pyralog/chain/base";
 import type { MessageValue } from "@pyralog/chain/codec";
 import { amountFromText, type Addresses } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
-import { amountEnd, pathLength, type Account } from "#accounts";
+import {
+  amountEnd,
+  pathLength,
+  starkBatchProofBytesMax,
+  type Account,
+  type ProofSystem,
+} from "#accounts";
 import { fieldFromBytes } from "#notes";
 import type { depositWire, exitWire, forceExitWire, submitBatchesWire } from "#rollup-wires";
+import { isDigest, starkDepth } from "#stark";
 import { refusal } from "./refusals.ts";
 
 export interface QueueRequest {
@@ -26,6 +34,8 @@ export interface SubmittedBatch {
 }
 
 export interface Submission {
+  /** As the message's form shows. It may not be the rollup's. */
+  readonly system: ProofSystem;
   readonly submitter: Address;
   readonly rollupId: bigint;
   readonly feeReceiver: Address;
@@ -39,6 +49,12 @@ export interface Exit {
   readonly rollupId: bigint;
   readonly account: Account & { readonly owner: Address };
   readonly path: readonly bigint[];
+}
+
+interface Parsing {
+  readonly addresses: Addresses;
+  /** The module's. */
+  readonly version: number;
 }
 
 const batchesMax = 16;
@@ -63,33 +79,47 @@ export function parseDeposit(
 
 export function parseSubmission(
   message: MessageValue<typeof submitBatchesWire>,
-  addresses: Addresses,
+  { addresses, version }: Parsing,
 ): Submission {
   if (message.batches.length === 0 || message.batches.length > batchesMax) {
     throw refusal("MESSAGE_INVALID", `a message has 1 to ${batchesMax} batches`);
   }
-  if (message.batches.some(({ proof }) => proof.length !== proofBytes)) {
+  const isStark = version > 1 && message.batches.every(({ dataHash }) => dataHash.length === 0);
+  const lengths = message.batches.map(({ proof }) => proof.length);
+  if (!isStark && lengths.some((length) => length !== proofBytes)) {
     throw refusal("MESSAGE_INVALID", `a proof has ${proofBytes} bytes`);
   }
+  if (isStark && lengths.some((size) => size <= proofBytes || size > starkBatchProofBytesMax)) {
+    const range = `${proofBytes + 1} to ${starkBatchProofBytesMax} bytes`;
+    throw refusal("MESSAGE_INVALID", `a batch without data_hash has a STARK proof of ${range}`);
+  }
+  const root = isStark ? digest : field;
   return {
+    system: isStark ? "stark" : "groth16",
     submitter: addresses.require(message.submitter, "submitter"),
     rollupId: message.rollupId,
     feeReceiver: addresses.require(message.feeReceiver, "fee receiver"),
     firstBatch: message.firstBatch,
-    oldRoot: field(message.oldRoot, "old_root"),
+    oldRoot: root(message.oldRoot, "old_root"),
     batches: message.batches.map(({ data, newRoot, dataHash, proof }) => ({
       data,
-      newRoot: field(newRoot, "new_root"),
-      dataHash: field(dataHash, "data_hash"),
+      newRoot: root(newRoot, "new_root"),
+      dataHash: isStark ? 0n : field(dataHash, "data_hash"),
       proof,
     })),
   };
 }
 
-export function parseExit(message: MessageValue<typeof exitWire>, addresses: Addresses): Exit {
-  if (message.path.length !== pathLength) {
-    throw refusal("MESSAGE_INVALID", `a path has ${pathLength} elements`);
+export function parseExit(
+  message: MessageValue<typeof exitWire>,
+  { addresses, version }: Parsing,
+): Exit {
+  const isStark = version > 1 && message.path.length === starkDepth;
+  if (!isStark && message.path.length !== pathLength) {
+    const other = version === 1 ? "" : `, or in a STARK rollup ${starkDepth}`;
+    throw refusal("MESSAGE_INVALID", `a path has ${pathLength} elements${other}`);
   }
+  const node = isStark ? digest : field;
   return {
     sender: addresses.require(message.sender, "sender"),
     rollupId: message.rollupId,
@@ -100,7 +130,7 @@ export function parseExit(message: MessageValue<typeof exitWire>, addresses: Add
       nonce: message.nonce,
       dataRoot: field(message.dataRoot, "data_root"),
     },
-    path: message.path.map((sibling) => field(sibling, "a path's element")),
+    path: message.path.map((sibling) => node(sibling, "a path's element")),
   };
 }
 
@@ -108,6 +138,11 @@ function field(bytes: Uint8Array, name: string): bigint {
   const value = fieldFromBytes(bytes);
   if (value !== undefined) return value;
   throw refusal("MESSAGE_INVALID", `${name} must be 32 bytes below the field's order`);
+}
+
+function digest(bytes: Uint8Array, name: string): bigint {
+  if (bytes.length === 32 && isDigest(fromBigEndian(bytes))) return fromBigEndian(bytes);
+  throw refusal("MESSAGE_INVALID", `${name} must be four Goldilocks elements of 8 bytes`);
 }
 
 function amount(text: string, name: string): bigint {

@@ -10,7 +10,13 @@ import {
   type Store,
 } from "@pyralog/chain/execution";
 import type { JsonObject } from "@pyralog/chain/types";
-import { batchSizeDefault, operationsMax, queueRoom } from "#accounts";
+import {
+  batchSizeDefault,
+  operationsMax,
+  queueRoom,
+  starkBatchProofBytesMax,
+  starkBatchSizeMax,
+} from "#accounts";
 import { paramsWire, type Params } from "#rollup-wires";
 import { refusal } from "./refusals.ts";
 import { paramsKey } from "./state-keys.ts";
@@ -28,6 +34,10 @@ const day = 24n * hour;
 const proofGasMax = 6_000_000n;
 /** Above the most expensive operation, a payout to an address that has no account yet. */
 const operationGasMax = 64_000n;
+/** A STARK rollup's operation: its signature, and its leaves' share of the public inputs. */
+export const starkOperationGas = 50_000;
+/** At the default of 10 gas for a byte of a transaction. */
+const starkBytesGas = 10n * BigInt(starkBatchProofBytesMax);
 const names = ["deadlineSeconds", "inclusionSeconds", "queueMax", "queueFee", "proofGas"] as const;
 
 function rangesOf({ dev }: ChainIdentity): Readonly<Record<keyof Params, Range>> {
@@ -54,6 +64,13 @@ function rangesOf({ dev }: ChainIdentity): Readonly<Record<keyof Params, Range>>
 export function batchSizeMax({ txGasMax }: ChainIdentity): number {
   const fitting = Number((txGasMax - proofGasMax) / operationGasMax) - 1;
   return Math.min(Math.max(fitting, batchSizeDefault), operationsMax);
+}
+
+/** As `batchSizeMax`. Below 1 if not even the proof fits. */
+export function starkBatchSizeFitting({ txGasMax }: ChainIdentity): number {
+  const gasLeft = txGasMax - proofGasMax - starkBytesGas;
+  const fitting = Number(gasLeft / (operationGasMax + BigInt(starkOperationGas))) - 1;
+  return Math.min(fitting, starkBatchSizeMax);
 }
 
 export function readParams(store: Store): Params {

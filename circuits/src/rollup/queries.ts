@@ -9,6 +9,7 @@ import {
   type Store,
 } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
+import { systemOf } from "#accounts";
 import { secondsLeftOf } from "#proof-keys";
 import {
   batchWire,
@@ -128,6 +129,7 @@ function statusOf(rollup: Rollup | undefined): RollupStatus | undefined {
     balances: balances.toString(),
     queued: queued.toString(),
     escrow: escrow.toString(),
+    proofSystem: systemOf(rollup),
     overdue: deadline?.left === 0n,
     secondsLeft: deadline === undefined ? 0n : secondsLeftOf(deadline),
   };

@@ -2,13 +2,14 @@
 import type { OwedProof } from "@pyralog/chain/abci";
 import { defined, hexFromBytes } from "@pyralog/chain/base";
 import { createOwedProof, type Context } from "@pyralog/chain/execution";
-import { domainOf, publicInputsOf } from "#accounts";
+import { domainOf, inputsFromClaim, publicInputsOf } from "#accounts";
 import { bytesFromField } from "#notes";
 import { findKey } from "#proof-keys";
+import { starkKeyId } from "#stark";
 import { checkBatches, type CheckedBatch } from "./check-batches.ts";
 import { payOut, type RollupServices } from "./escrow.ts";
 import type { Submission } from "./messages.ts";
-import { readParams } from "./params.ts";
+import { readParams, starkOperationGas } from "./params.ts";
 import { removeHead, restartDeadline } from "./queue.ts";
 import { balanceChangeOf, writeBatch, writeRollup, type Rollup } from "./records.ts";
 import { refusal } from "./refusals.ts";
@@ -23,16 +24,26 @@ export function proofsOwed(context: Context, submitted: Submitted): readonly Owe
   const { store, block, gas } = context;
   const { batches, firstBatch, oldRoot, feeReceiver: beneficiary } = submitted.submission;
   gas.consume(batches.length * Number(readParams(store).proofGas), "rollup proofs");
-  const { rollup } = checkBatches(context, submitted);
+  const { rollup, batches: checked } = checkBatches(context, submitted);
+  const domain = domainOf({ chainId: block.chain.chainId, rollupId: rollup.id });
+  const claims = batches.map((batch, at) => ({
+    ...batch,
+    domain,
+    beneficiary,
+    number: firstBatch + BigInt(at),
+    oldRoot: batches[at - 1]?.newRoot ?? oldRoot,
+  }));
+  if (submitted.submission.system === "stark") {
+    const count = checked.reduce((sum, { operations }) => sum + operations.length, 0);
+    gas.consume(count * starkOperationGas, "rollup signatures");
+    return claims.map(({ proof, ...claim }) =>
+      createOwedProof({ key: starkKeyId, inputs: inputsFromClaim(claim), proof }),
+    );
+  }
   const { id: key, key: registered, revoked } = defined(findKey(store, rollup.keyId), "keys stay");
   if (revoked) throw refusal("ROLLUP_FROZEN", "its key is revoked");
-  const domain = domainOf({ chainId: block.chain.chainId, rollupId: rollup.id });
-  return batches.map(({ proof, ...batch }, at) => {
-    const position = {
-      number: firstBatch + BigInt(at),
-      oldRoot: batches[at - 1]?.newRoot ?? oldRoot,
-    };
-    const inputs = publicInputsOf({ ...batch, ...position, domain, beneficiary });
+  return claims.map(({ proof, ...claim }) => {
+    const inputs = publicInputsOf(claim);
     if (inputs.kind === "refused") throw refusal("BATCH_INVALID", inputs.error.message);
     const keyFile = registered.verificationKey;
     return createOwedProof({ key, keyFile, inputs: inputs.value, proof });

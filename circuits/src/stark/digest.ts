@@ -25,6 +25,17 @@ export function hashLeaf(tag: bigint, limbs: readonly bigint[]): bigint {
   return hashElements([...elementsOf(tag), ...limbs], { isLeaf: true });
 }
 
+export function rootOfPath(
+  leaf: bigint,
+  { index, path }: { readonly index: number; readonly path: readonly bigint[] },
+): bigint {
+  let node = leaf;
+  for (const [height, sibling] of path.entries()) {
+    node = (index >> height) % 2 === 0 ? hashNode(node, sibling) : hashNode(sibling, node);
+  }
+  return node;
+}
+
 /** The least significant first. The last takes all that is left, so nothing is cut off unseen. */
 export function limbsOf(amount: bigint): readonly bigint[] {
   return [...[0n, 32n, 64n].map((shift) => BigInt.asUintN(32, amount >> shift)), amount >> 96n];

@@ -3,7 +3,7 @@
  * (circuits/stark) as WebAssembly. Everything is synchronous, and the module loads at first use.
  * Proofs need no trusted setup, and hide nothing. See docs/internals/stark.md.
  */
-export { digestFrom, hashLeaf, hashNode, isDigest, limbsOf } from "./digest.ts";
+export { digestFrom, hashLeaf, hashNode, isDigest, limbsOf, rootOfPath } from "./digest.ts";
 export { starkDepth, starkKeyId, starkProofBytesMax, updatesMax } from "./limits.ts";
 export {
   buildTrace,

@@ -1,4 +1,6 @@
 import { refused, type Result } from "@pyralog/chain/base";
+import { createNativeCrypto, type Crypto } from "@pyralog/chain/crypto";
+import { starkKeyId } from "#stark";
 import { keyFromFile, keyIdOf, type VerificationKey } from "#verification-key";
 import { acceptableKey } from "./acceptable-key.ts";
 import { loadCurve, type Curve } from "./curve.ts";
@@ -21,10 +23,42 @@ const keysCachedMax = 64;
 /**
  * A proof's key is one of `given`, the file that comes with the proof, or one of `circuits/keys`.
  * The chain decides whether it accepts a development key. Each check holds the thread for some
- * milliseconds a proof.
+ * milliseconds a proof. A STARK needs no key, and `loadCrypto` serves its batch's signatures.
  */
 export async function createVerifier(
   given: ReadonlyMap<string, VerificationKey> = new Map(),
+  loadCrypto: () => Crypto | Promise<Crypto> = createNativeCrypto,
+): Promise<Verifier> {
+  const groth16 = await createGroth16Verifier(given);
+  let crypto: Crypto | undefined;
+  const starkFaultOf = async (proof: ProofToCheck): Promise<ProofFault | undefined> => {
+    const { starkBatchFault } = await import("./stark-verifier.ts");
+    crypto ??= await loadCrypto();
+    return starkBatchFault(proof, crypto);
+  };
+  return {
+    async check(proofs) {
+      const others = (await groth16.check(proofs.filter((proof) => !isStark(proof)))).values();
+      const verdicts: boolean[] = [];
+      for (const proof of proofs) {
+        const holds = isStark(proof)
+          ? (await starkFaultOf(proof)) === undefined
+          : others.next().value;
+        verdicts.push(holds === true);
+      }
+      return verdicts;
+    },
+    faultOf: (proof) => (isStark(proof) ? starkFaultOf(proof) : groth16.faultOf(proof)),
+    hasKeyOf: (proof) => isStark(proof) || groth16.hasKeyOf(proof),
+  };
+}
+
+function isStark({ key }: ProofToCheck): boolean {
+  return key === starkKeyId;
+}
+
+async function createGroth16Verifier(
+  given: ReadonlyMap<string, VerificationKey>,
 ): Promise<Verifier> {
   const curve = await loadCurve();
   const read = createProofReader(curve);

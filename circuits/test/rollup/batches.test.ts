@@ -85,8 +85,10 @@ describe("a rollup's batches", () => {
       return gasUsed;
     });
     assert.ok(two - one < 64_000n, `${two - one}`);
-    const outcomes = [686, 687].map((batchSize) =>
-      outcome(enact(rolled.chain, anyOf(openRollupWire, { authority, batchSize }))),
+    const outcomes = [64, 65].map((batchSize) =>
+      outcome(
+        enact(rolled.chain, anyOf(openRollupWire, { authority, batchSize, proofSystem: "" })),
+      ),
     );
     assert.deepEqual(outcomes, ["rollup 20", "rollup 2"]);
   });
@@ -95,7 +97,7 @@ describe("a rollup's batches", () => {
     const sections = { rollup: { params: { queue_fee: "100" } } };
     const rolled = new RolledChain({ genesis: { dev: false }, sections });
     assert.equal(rolled.deposit(alice, 5n), "rollup 3");
-    const open = anyOf(openRollupWire, { authority, batchSize: 3 });
+    const open = anyOf(openRollupWire, { authority, batchSize: 3, proofSystem: "" });
     assert.equal(outcome(enact(rolled.chain, open)), "rollup 20");
     assert.equal(enact(rolled.chain, setting(aKey("rollup-3")), open).log, "");
     rolled.funded();

@@ -15,7 +15,7 @@ import { exported, stateOf } from "../proof-keys/exported.ts";
 import { deadline, people, queueFee, RolledChain, rollupSections, transfer } from "./a-rollup.ts";
 
 const escrowAddress = bech32FromBytes({ prefix: "pyr", bytes: moduleAddress("rollup") });
-const opening = anyOf(openRollupWire, { authority, batchSize: 3 });
+const opening = anyOf(openRollupWire, { authority, batchSize: 3, proofSystem: "" });
 
 /** The tree as a user rebuilds it, from the chain alone. */
 function rebuilt(rolled: RolledChain): AccountTree {

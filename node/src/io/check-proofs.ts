@@ -1,12 +1,13 @@
 /** The process that checks proofs: it knows nothing of the chain but what the claims carry. */
 import { createVerifier } from "@pyralog/circuits/verifier";
 import type { ProofClaim } from "#ports";
+import { loadCrypto } from "./load-crypto.ts";
 import type { ProofAnswer } from "./proof-child.ts";
 
 /** It holds some 100 MB, which a quiet chain can use otherwise. */
 const idleMsMax = 300_000;
 
-const verifier = createVerifier();
+const verifier = createVerifier(new Map(), async () => (await loadCrypto()).crypto);
 let leaving = setTimeout(leave, idleMsMax);
 
 process.on("message", (claims: readonly ProofClaim[]) => {

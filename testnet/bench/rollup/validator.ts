@@ -65,7 +65,7 @@ function aChain(): RolledChain {
 
 function aRollupOf(batchSize: number): RolledChain {
   const rolled = aChain();
-  const open = anyOf(openRollupWire, { authority, batchSize });
+  const open = anyOf(openRollupWire, { authority, batchSize, proofSystem: "" });
   const { code, log } = enact(rolled.chain, setting(aKey(rollupCircuit(batchSize))), open);
   assert(code === 0, log);
   rolled.funded().deposit(alice, 10n * pyr);

@@ -31,6 +31,7 @@ export type RollupOperation =
 
 export interface RollupStatus {
   readonly id: number;
+  readonly proofSystem: "groth16" | "stark";
   readonly frozen: boolean;
   /** The queue has missed its deadline, so that anybody can freeze the rollup. */
   readonly overdue: boolean;

@@ -2,7 +2,7 @@
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 import { ChainError, hexFromBytes } from "@pyralog/chain/base";
-import { keysFromSecret, type Action } from "@pyralog/circuits/accounts";
+import type { Action } from "@pyralog/circuits/accounts";
 import type { Rpc } from "#client";
 import { hashFromText, refuseLostRecipient, refuseSecrets, type Context } from "#commands";
 import * as steps from "#commands/rollup";
@@ -21,7 +21,7 @@ export async function openRollup(
   const contextFor = (wait = true): Context => rollupContext(options, wait);
   const { address, secretKey } = Account.keyOf(account);
   const chain = await contextFor().chain();
-  const owner = { chain, key: publicKeyOf(account), secretKey, keys: keysFromSecret(secretKey) };
+  const owner = { chain, key: publicKeyOf(account), secretKey };
   const personIn = async (context: Context): Promise<steps.RollupPerson> => {
     return { ...owner, rollup: await steps.FollowedRollup.open(context) };
   };
@@ -97,6 +97,7 @@ async function statusOf(context: Context, { view }: steps.FollowedRollup): Promi
   const { progress: _, ...sequencer } = await steps.sequencerStatus(context);
   return {
     id: Number(id),
+    proofSystem: view.tree.system,
     frozen,
     overdue,
     root: hexFromBytes(root).toUpperCase(),

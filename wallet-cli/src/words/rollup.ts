@@ -8,6 +8,13 @@ function coins(text: string, speaker: Speaker): string {
   return amount === undefined ? "an invalid amount" : speaker.amount({ denom: "apyr", amount });
 }
 
+const systems: ReadonlyMap<string, string> = new Map([
+  ["", ""],
+  ["groth16", ", proved by Groth16"],
+  ["stark", ", proved by STARKs"],
+  ["auto", ", proved by the system that suits this size"],
+]);
+
 export const rollupSentences: readonly Sentence[] = [
   sentence(
     wires.depositWire,
@@ -38,7 +45,9 @@ export const rollupSentences: readonly Sentence[] = [
   ),
   sentence(
     wires.openRollupWire,
-    ({ batchSize }) => `opens a new rollup with batches of ${batchSize} operations`,
+    ({ batchSize, proofSystem }) =>
+      `opens a new rollup with batches of ${batchSize === 0 ? "the default number of" : batchSize} ` +
+      `operations${systems.get(proofSystem) ?? ", and an unknown proof system"}`,
   ),
   sentence(
     wires.updateParamsWire,

@@ -1,6 +1,6 @@
 /**
  * The whole application with a real sequencer, in this process. A proof is a hash of its public
- * inputs, and a block follows each look that a wallet takes at the rollup.
+ * inputs, any STARK holds, and a block follows each look that a wallet takes at the rollup.
  */
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
@@ -8,6 +8,7 @@ import {
   bytesFromBase64,
   bytesFromHex,
   bytesFromText,
+  concatBytes,
   equalBytes,
   hexFromBytes,
   ok,
@@ -15,6 +16,7 @@ import {
 } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
 import type { JsonObject } from "@pyralog/chain/types";
+import { starkKeyId } from "@pyralog/circuits/stark";
 import { noMetrics } from "@pyralog/node/ports";
 import {
   SequencerDriver,
@@ -46,9 +48,11 @@ export class RollupChain implements Rpc {
   #driver: SequencerDriver | undefined;
 
   /** Each account has 1,000 PYR. */
-  constructor(accounts: readonly string[], params: JsonObject = {}) {
-    this.chain = new WholeChain([payer.address, ...accounts], { rollup: { params } });
-    this.chain.isValid = ({ inputs, proof }) => equalBytes(proof, proofOf(inputs));
+  constructor(accounts: readonly string[], { rollups, ...params }: JsonObject = {}) {
+    const rollup = { params, ...(rollups !== undefined && { rollups }) };
+    this.chain = new WholeChain([payer.address, ...accounts], { rollup });
+    this.chain.isValid = ({ key, inputs, proof }) =>
+      key === starkKeyId || equalBytes(proof, proofOf(inputs));
   }
 
   async startSequencer(options: Partial<SequencerOptions> = {}): Promise<void> {
@@ -113,6 +117,7 @@ export class RollupChain implements Rpc {
       },
       prover: {
         prepareKey: () => Promise.resolve(),
+        proveStark: ({ prefix }) => Promise.resolve(concatBytes([prefix, new Uint8Array(1000)])),
         prove: ({ publicInputs }, { signal }) =>
           new Promise((resolve, reject) => {
             signal.addEventListener("abort", () => reject(new Error("stopped")));

@@ -31,11 +31,12 @@ describe("pyralog rollup", function () {
   this.timeout(120_000);
   let wallet: Wallet;
   let node: RollupChain;
+  let alice = "";
   let bob = "";
 
   beforeEach(async () => {
     wallet = aWallet();
-    const alice = await wallet.addQuickKey("alice");
+    alice = await wallet.addQuickKey("alice");
     bob = await wallet.addQuickKey("bob");
     node = new RollupChain([alice, bob], { deadline_seconds: "12" });
     wallet.rpc = node;
@@ -187,5 +188,21 @@ describe("pyralog rollup", function () {
     assert.deepEqual([await balanceOf("alice"), await balanceOf("bob")], [0n, 0n]);
     assert.equal((await done(rebuildRollup)).json["accounts"], 2);
     assert.match((await run(deposit("1pyr"))).error, /is frozen/);
+  });
+
+  it("pays and exits from a frozen STARK rollup by the same commands", async () => {
+    await node.stopSequencer();
+    const rollups = [{ proof_system: "stark" }];
+    node = new RollupChain([alice, bob], { deadline_seconds: "12", rollups });
+    wallet.rpc = node;
+    await node.startSequencer();
+    await done(deposit("10pyr"));
+    await done(send("bob", "3pyr"));
+    assert.equal((await done(status())).json["proofSystem"], "stark");
+    await node.stopSequencer();
+    const { json } = await done(exitRollup, { from: "bob" });
+    assert.match(JSON.stringify(json["paid"]), /"3000000000000000000"/);
+    assert.deepEqual([await balanceOf("bob"), await balanceOf("alice")], [0n, 7n * pyr]);
+    assert.equal((await done(rebuildRollup)).exit, exitCodes.done);
   });
 });

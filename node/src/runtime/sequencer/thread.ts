@@ -5,7 +5,7 @@
 import { performance } from "node:perf_hooks";
 import { parentPort, workerData } from "node:worker_threads";
 import { defined } from "@pyralog/chain/base";
-import { prepareKey, proveCircuit } from "@pyralog/circuits/prover";
+import { prepareKey, proveCircuit, proveStark } from "@pyralog/circuits/prover";
 import { SequencerDriver, type SequencerProver } from "#validator/sequencer";
 import { Channel } from "./channel.ts";
 import type { MainSide, ThreadOrder, ThreadSide } from "./sides.ts";
@@ -22,6 +22,7 @@ const prover: SequencerProver = {
     const circuit = { name: "rollup", batchSize } as const;
     return (await proveCircuit({ circuit, input }, { ...options, folder })).proof;
   },
+  proveStark,
 };
 
 const main = new Channel<MainSide>(defined(parentPort ?? undefined, "this is a thread"), {

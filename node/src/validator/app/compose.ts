@@ -88,7 +88,11 @@ const lines: readonly Line[] = [
     version: 2,
     create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
-  { name: "rollup", version: 1, create: ({ rollup }) => createRollupModule(rollup) },
+  {
+    name: "rollup",
+    version: 2,
+    create: ({ rollup }, version) => createRollupModule(rollup, version),
+  },
   {
     name: "checkpoints",
     version: 1,
@@ -151,6 +155,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
     new Map([
       ["checkpoints", 1],
       ["storage", 1],
+      ["rollup", 2],
       ["compute", 1],
       ["privatecontracts", 1],
     ]),

@@ -1,5 +1,5 @@
 /** The sequencer's queries and its one message. */
-import { ChainError, defined } from "@pyralog/chain/base";
+import { ChainError, defined, emptyBytes } from "@pyralog/chain/base";
 import { authQueryWires, bankQueryWires, moduleAccountWire, type Any } from "@pyralog/chain/codec";
 import { bech32FromBytes, bytesFromBech32 } from "@pyralog/chain/crypto";
 import { domainOf } from "@pyralog/circuits/accounts";
@@ -87,10 +87,10 @@ export class ChainAccess {
       rollupId,
       firstBatch: number,
       oldRoot: bytesFromField(oldRoot),
-      batches: batches.map(({ batch: { data, newRoot, dataHash }, proof }) => ({
-        data,
-        newRoot: bytesFromField(newRoot),
-        dataHash: bytesFromField(dataHash),
+      batches: batches.map(({ batch, proof }) => ({
+        data: batch.data,
+        newRoot: bytesFromField(batch.newRoot),
+        dataHash: "stark" in batch ? emptyBytes : bytesFromField(batch.dataHash),
         proof,
       })),
     });

@@ -6,6 +6,7 @@ import {
   domainOf,
   encodeSigned,
   verifyIntent,
+  verifyStarkIntent,
   type VerifiedIntent,
 } from "@pyralog/circuits/accounts";
 import { bytesFromField } from "@pyralog/circuits/notes";
@@ -38,6 +39,7 @@ export class SequencerDriver {
   #isBlockPending = false;
   /** Undefined while the chain has no rollup. */
   #rollupId: bigint | undefined;
+  #verifyIntent = verifyIntent;
   #hasFunds = true;
   #loggedProblem: string | undefined;
 
@@ -103,6 +105,7 @@ export class SequencerDriver {
     const read = await this.#chain.read((hash) => this.#machine.isPooled(hash));
     if (read === undefined) return;
     this.#rollupId = read.view.rollup.id;
+    this.#verifyIntent = read.view.tree.system === "stark" ? verifyStarkIntent : verifyIntent;
     this.#hasFunds = await this.#chain.hasFunds();
     await this.#step({ kind: "chain", ...read });
   }
@@ -184,7 +187,7 @@ export class SequencerDriver {
   async #accept(bytes: Uint8Array, rollupId: bigint): Promise<Result<string, Refusal>> {
     const domain = domainOf({ chainId: this.#options.chainId, rollupId });
     const signed = decodeSigned(bytes);
-    const verified = signed.kind === "ok" ? verifyIntent(signed.value, domain) : signed;
+    const verified = signed.kind === "ok" ? this.#verifyIntent(signed.value, domain) : signed;
     if (verified.kind === "refused") return verified;
     const intent = verified.value;
     const hash = operationHashOf(intent, domain);

@@ -1,7 +1,7 @@
 /** What the sequencer's driver needs from the outside. */
 import type { Result } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
-import type { Batch } from "@pyralog/circuits/accounts";
+import type { Batch, StarkInput } from "@pyralog/circuits/accounts";
 import type { Clock, Log, Metrics } from "#ports";
 import type { MachineOptions, SubmitOutcome } from "./machine/messages.ts";
 
@@ -45,6 +45,10 @@ export interface ProverOrder {
 export interface SequencerProver {
   prepareKey(order: ProverOrder): Promise<void>;
   prove(batch: Batch, order: ProverOrder): Promise<Uint8Array>;
+  proveStark(
+    input: StarkInput,
+    order: Pick<ProverOrder, "progress" | "signal">,
+  ): Promise<Uint8Array>;
 }
 
 export interface SequencerPorts {

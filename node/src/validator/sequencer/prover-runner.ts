@@ -40,13 +40,18 @@ export class ProverRunner {
       metrics.count("rollup_proofs_total", { value: 1, labels: { outcome } });
     const progress = (step: ProverRunner["progress"]): void => void (this.progress = step);
     try {
-      const key = await this.#chain.provingKey(order.keyId);
+      const keyed = async () => {
+        return { batchSize, key: await this.#chain.provingKey(order.keyId), progress, signal };
+      };
       if (order.kind === "prepare-key") {
-        await prover.prepareKey({ batchSize, key, progress, signal });
+        await prover.prepareKey(await keyed());
         return { kind: "key-ready", job };
       }
       const startedMs = clock.monotonicMs();
-      const proof = await prover.prove(order.batch, { batchSize, key, progress, signal });
+      const { batch } = order;
+      const proof = await ("stark" in batch
+        ? prover.proveStark(batch.stark, { progress, signal })
+        : prover.prove(batch, await keyed()));
       metrics.observe("rollup_proof_seconds", { value: (clock.monotonicMs() - startedMs) / 1000 });
       count("proved");
       return { kind: "proved", job, proof };

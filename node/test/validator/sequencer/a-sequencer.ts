@@ -6,7 +6,6 @@ import {
   buildBatch,
   domainOf,
   keysFromSecret,
-  type Batch,
   type Request,
   type VerifiedIntent,
 } from "@pyralog/circuits/accounts";
@@ -14,6 +13,7 @@ import { bytesFromField } from "@pyralog/circuits/notes";
 import { operationHashOf, type QueuedRequest } from "@pyralog/circuits/rollup-reader";
 import { rollupWire, type Rollup } from "@pyralog/circuits/rollup-wires";
 import type {
+  AnyBatch,
   MachineOptions,
   SequencerEffect,
   SequencerInput,
@@ -143,7 +143,7 @@ export class World {
     this.block();
   }
 
-  #land({ tree, newRoot, operations, number }: Batch): void {
+  #land({ tree, newRoot, operations, number }: AnyBatch): void {
     const nonces = new Map<number, bigint>();
     let { queueHead } = this.rollup;
     for (const operation of operations) {

@@ -13,7 +13,7 @@ import {
   type DraftedMessage,
 } from "./chain-message.ts";
 import { positiveAmountIn, textOf } from "./coins.ts";
-import { rollupPerson, type RollupPerson } from "./person.ts";
+import { rollupPerson, signingKeysOf, type RollupPerson } from "./person.ts";
 import { answerOperation, notFinal, type Sent } from "./sent.ts";
 import { SequencerClient, unlessMissing } from "./sequencer-client.ts";
 import { Waiting } from "./waiting.ts";
@@ -49,14 +49,14 @@ export async function draftDeposit(
   context: Context,
   { person, amount }: { readonly person: RollupPerson; readonly amount: bigint },
 ): Promise<DraftedMessage & { readonly fee: bigint }> {
-  const { chain, rollup, keys } = person;
+  const { chain, rollup } = person;
   rollup.assertOpen();
   const fee = BigInt((await rollup.params()).queueFee);
   const message = anyOf(depositWire, {
     owner: ownerOf(context, person),
     rollupId: rollup.id,
     amount: String(amount),
-    keyHash: bytesFromField(keys.keyHash),
+    keyHash: bytesFromField(signingKeysOf(person).keyHash),
     feeMax: String(fee),
   });
   const doing = [

@@ -8,7 +8,7 @@ import {
   hexFromBytes,
 } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import { domainOf } from "@pyralog/circuits/accounts";
+import { domainOf, systemOf } from "@pyralog/circuits/accounts";
 import {
   queryRollup,
   RollupReader,
@@ -136,11 +136,11 @@ export class FollowedRollup {
   }
 }
 
-function queryOf({ rpc }: Context): QueryChain {
+export function queryOf({ rpc }: Context): QueryChain {
   return (query) => queryApp(rpc, query);
 }
 
-async function chosenId(context: Context): Promise<bigint> {
+export async function chosenId(context: Context): Promise<bigint> {
   const { rollup: text } = context.options;
   if (text !== undefined && !/^[1-9]\d{0,17}$/.test(text)) {
     throw usage(`--rollup ${text} is not a rollup's number, such as 1`);
@@ -167,7 +167,8 @@ async function cached(
   context: Context,
   { path, rollupId }: { readonly path: string; readonly rollupId: bigint },
 ): Promise<Checkpoint | undefined> {
-  const saved = loadTree(path);
+  const { rollup } = await queryRollup(queryOf(context), { name: "Rollup", request: { rollupId } });
+  const saved = rollup && loadTree(path, systemOf(rollup));
   if (saved === undefined) return undefined;
   const request = { rollupId, from: saved.batches - 1n, limit: 1 };
   const [last] = (await queryRollup(queryOf(context), { name: "Batches", request })).batches;

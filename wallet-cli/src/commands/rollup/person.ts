@@ -1,5 +1,10 @@
 /** Who acts in a rollup. The account's own secret key also gives the key that signs operations. */
-import { keysFromSecret, type RollupKeys } from "@pyralog/circuits/accounts";
+import {
+  keysFromSecret,
+  starkKeysFromSecret,
+  type RollupKeys,
+  type StarkKeys,
+} from "@pyralog/circuits/accounts";
 import type { Chain } from "#client";
 import type { StoredKey } from "#keystore";
 import type { Context } from "../context.ts";
@@ -10,7 +15,6 @@ export interface RollupPerson {
   /** The owner of the rollup account. */
   readonly key: StoredKey;
   readonly secretKey: Uint8Array;
-  readonly keys: RollupKeys;
   /** The newest rollup, or that of `--rollup`. */
   readonly rollup: FollowedRollup;
 }
@@ -22,5 +26,10 @@ export async function rollupPerson(context: Context): Promise<RollupPerson> {
   context.assertUsable(key.name, chain);
   const rollup = await FollowedRollup.open(context);
   const { secretKey } = await context.unlock(key.name);
-  return { chain, key, secretKey, keys: keysFromSecret(secretKey), rollup };
+  return { chain, key, secretKey, rollup };
+}
+
+/** Each proof system has its own kind of signature. */
+export function signingKeysOf({ secretKey, rollup }: RollupPerson): RollupKeys | StarkKeys {
+  return (rollup.view.tree.system === "stark" ? starkKeysFromSecret : keysFromSecret)(secretKey);
 }

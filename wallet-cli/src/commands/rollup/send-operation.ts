@@ -9,7 +9,7 @@ import { agree, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { amountIn, textOf } from "./coins.ts";
 import { draftDeposit } from "./deposit.ts";
 import { withNonceLock } from "./nonce-lock.ts";
-import type { RollupPerson } from "./person.ts";
+import { signingKeysOf, type RollupPerson } from "./person.ts";
 import { notFinal, type Sent } from "./sent.ts";
 import { SequencerClient, unlessMissing, type SequencerStatus } from "./sequencer-client.ts";
 import { Waiting } from "./waiting.ts";
@@ -37,7 +37,7 @@ const quotedFeeMax = 10n ** 16n;
 /** Does not answer, except with what is known when it throws `NOT_FINAL`. */
 export async function sendOperation(context: Context, plan: OperationPlan): Promise<Sent> {
   const { person } = plan;
-  const { rollup, key, keys } = person;
+  const { rollup, key } = person;
   refuseTxOptions(context);
   rollup.assertOpen();
   const [waiting, sequencer] = [new Waiting(context), new SequencerClient(context)];
@@ -47,7 +47,7 @@ export async function sendOperation(context: Context, plan: OperationPlan): Prom
   await assertCovered(sending);
   const account = withQueue(rollup.view.tree, rollup.view.queue).find(key.address);
   const registration =
-    account?.keyHash === keys.keyHash
+    account?.keyHash === signingKeysOf(person).keyHash
       ? undefined
       : await draftDeposit(context, { person, amount: 0n });
   const preview = [
@@ -117,9 +117,10 @@ async function register(
 ): Promise<void> {
   const { height } = await (await sendMessage(context, registration)).included();
   context.output.say(`The signing key is queued at height ${height}.`);
+  const keys = signingKeysOf(person);
   const isSeen = await waiting.until(async () => {
     const { keyHash } = await sequencer.account(person.key.address);
-    return keyHash === person.keys.keyHash ? true : undefined;
+    return keyHash === keys.keyHash ? true : undefined;
   });
   if (isSeen === true) return;
   const message = "the sequencer has not seen the signing key, so nothing else was sent; try again";
@@ -145,7 +146,7 @@ async function submit(context: Context, sending: Sending): Promise<Sent> {
 }
 
 async function signNext({ person, operation, sequencer, fee }: Sending): Promise<SignedIntent> {
-  const { key, keys, rollup } = person;
+  const { key, rollup } = person;
   const pending = (await sequencer.account(key.address)).nonce;
   const final = rollup.view.tree.find(key.address)?.nonce ?? 0n;
   const intent = {
@@ -154,5 +155,5 @@ async function signNext({ person, operation, sequencer, fee }: Sending): Promise
     fee,
     nonce: pending > final ? pending : final,
   };
-  return signIntent(intent, { keys, domain: rollup.domain });
+  return signIntent(intent, { keys: signingKeysOf(person), domain: rollup.domain });
 }

@@ -1,6 +1,6 @@
 /** `pyralog rollup status [HASH]`: the rollup and its sequencer, or one operation. */
 import { hexFromBytes } from "@pyralog/chain/base";
-import { domainOf } from "@pyralog/circuits/accounts";
+import { domainOf, systemOf } from "@pyralog/circuits/accounts";
 import { operationHashOf, type FinalBatch } from "@pyralog/circuits/rollup-reader";
 import type { Rollup } from "@pyralog/circuits/rollup-wires";
 import type { Chain } from "#client";
@@ -104,6 +104,7 @@ function describeRollup(rollup: Rollup, chain: Chain): Result {
       root,
       batches: Number(batches),
       batchSize,
+      proofSystem: systemOf(rollup),
       accounts,
       totalBalance: balances,
       queue,
@@ -112,6 +113,7 @@ function describeRollup(rollup: Rollup, chain: Chain): Result {
     text: [
       `rollup     ${id}, ${frozen ? "frozen: only exits are possible" : "open"}`,
       `batches    ${batches}, of up to ${batchSize} operations`,
+      `proofs     ${systemOf(rollup) === "stark" ? "STARK" : "Groth16"}`,
       `root       ${root}`,
       `accounts   ${accounts}, holding ${textOf(BigInt(balances), chain)}`,
       `queue      ${queue} entries${queue === 0 || frozen ? "" : `, ${left}`}`,

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { dirname } from "node:path";
 import { bigEndian, concatBytes, equalBytes, fromBigEndian } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import { AccountTree, type Account } from "@pyralog/circuits/accounts";
+import { AccountTree, type Account, type ProofSystem } from "@pyralog/circuits/accounts";
 import type { Checkpoint } from "@pyralog/circuits/rollup-reader";
 
 export interface SavedTree extends Checkpoint {
@@ -20,12 +20,12 @@ const [checksumEnd, rootEnd, headerEnd] = [32, 64, 72];
 /** Owner, key hash, balance, nonce, data root. */
 const accountBytes = 20 + 32 + 16 + 8 + 32;
 
-export function loadTree(path: string): SavedTree | undefined {
+export function loadTree(path: string, system: ProofSystem): SavedTree | undefined {
   if (!existsSync(path)) return undefined;
   const bytes = new Uint8Array(readFileSync(path));
   const checksum = sha256(bytes.subarray(checksumEnd));
   if (!equalBytes(checksum, bytes.subarray(0, checksumEnd))) return undefined;
-  let tree = AccountTree.empty();
+  let tree = AccountTree.empty(system);
   for (let offset = headerEnd; offset < bytes.length; offset += accountBytes) {
     tree = tree.with(tree.count, decodeAccount(bytes.subarray(offset, offset + accountBytes)));
   }

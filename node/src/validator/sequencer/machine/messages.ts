@@ -1,5 +1,5 @@
 /** What goes into the sequencer's machine, and what comes out. */
-import type { Batch, VerifiedIntent } from "@pyralog/circuits/accounts";
+import type { Batch, StarkBatch, VerifiedIntent } from "@pyralog/circuits/accounts";
 import type { RollupView } from "@pyralog/circuits/rollup-reader";
 import type { Outcome, PooledOperation } from "./pool.ts";
 
@@ -12,8 +12,10 @@ export interface MachineOptions {
   readonly batchDelayMs: number;
 }
 
+export type AnyBatch = Batch | StarkBatch;
+
 export interface ProvedBatch {
-  readonly batch: Batch;
+  readonly batch: AnyBatch;
   readonly proof: Uint8Array;
 }
 
@@ -64,7 +66,7 @@ export type SequencerEffect =
   /** The answer to an `operation` input; without a refusal it is accepted. */
   | { readonly kind: "answer"; readonly refusal?: Refusal }
   | ({ readonly kind: "prepare-key" } & ProverJob)
-  | ({ readonly kind: "prove"; readonly batch: Batch } & ProverJob)
+  | ({ readonly kind: "prove"; readonly batch: AnyBatch } & ProverJob)
   | { readonly kind: "stop-prover" }
   | {
       readonly kind: "submit";

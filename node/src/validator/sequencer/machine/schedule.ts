@@ -6,16 +6,16 @@ import { assert, fromBigEndian } from "@pyralog/chain/base";
 import {
   applyRequest,
   buildBatch,
+  buildStarkBatch,
   domainOf,
   type AccountTree,
-  type Batch,
 } from "@pyralog/circuits/accounts";
 import { withQueue, type QueuedRequest, type RollupView } from "@pyralog/circuits/rollup-reader";
-import type { MachineOptions, Refusal, SequencerEffect } from "./messages.ts";
+import type { AnyBatch, MachineOptions, Refusal, SequencerEffect } from "./messages.ts";
 import type { Outcome, Pool, PooledOperation } from "./pool.ts";
 
 export interface PlannedBatch {
-  readonly batch: Batch;
+  readonly batch: AnyBatch;
   /** The queue's head after it. */
   readonly queueEnd: bigint;
   readonly operations: readonly PooledOperation[];
@@ -108,7 +108,8 @@ export class Schedule {
   planNext(): PlannedBatch {
     const { entries, operations } = this.upcoming();
     const { id: rollupId, batches, batchSize } = this.#view.rollup;
-    const built = buildBatch(this.#tree(), {
+    const build = this.#view.tree.system === "stark" ? buildStarkBatch : buildBatch;
+    const built = build(this.#tree(), {
       requests: [...entries, ...operations.map(({ intent }) => intent)],
       size: batchSize,
       domain: domainOf({ chainId: this.#options.chainId, rollupId }),

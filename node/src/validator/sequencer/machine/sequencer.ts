@@ -101,6 +101,15 @@ export class Sequencer {
     return defined(this.#started, "the first input is the chain's state");
   }
 
+  /** A STARK needs no key, is large, and is verified no faster beside others. */
+  get #isStark(): boolean {
+    return this.#schedule.view.tree.system === "stark";
+  }
+
+  #hasKey(keyId: string): boolean {
+    return this.#preparedKeyId === keyId || this.#isStark;
+  }
+
   #handle(input: SequencerInput): readonly SequencerEffect[] {
     switch (input.kind) {
       case "chain":
@@ -251,7 +260,7 @@ export class Sequencer {
     const { keyId, batchSize } = this.#schedule.view.rollup;
     const order = { job: this.#jobs + 1, keyId, batchSize };
     // The key comes first: a batch built before minutes of key generation would skip entries.
-    const isPrepared = this.#preparedKeyId === keyId;
+    const isPrepared = this.#hasKey(keyId);
     const isDue = this.#nowMs - this.#waitingSinceMs >= this.#options.batchDelayMs;
     if (isPrepared && count < batchSize && !isDue) return [];
     const planned = isPrepared ? this.#schedule.planNext() : undefined;
@@ -267,12 +276,14 @@ export class Sequencer {
     if (first === undefined || this.#submitting !== undefined) return [];
     // Proofs of one message are verified together. Queue entries have a deadline and never wait.
     const isHeld =
+      !this.#isStark &&
       this.#job !== undefined &&
       view.queue.length === 0 &&
       this.#nowMs - first.atMs < sequencerLimits.holdMsMax;
     if (isHeld || !this.#submitBackoff.isDue(this.#nowMs)) return [];
-    const batches = (this.#isSubmittingSingly ? planned.slice(0, 1) : planned).flatMap(
-      ({ batch, proved }) => (proved === undefined ? [] : [{ batch, proof: proved.proof }]),
+    const isSingle = this.#isSubmittingSingly || this.#isStark;
+    const batches = (isSingle ? planned.slice(0, 1) : planned).flatMap(({ batch, proved }) =>
+      proved === undefined ? [] : [{ batch, proof: proved.proof }],
     );
     this.#submitting = planned.slice(0, batches.length);
     return [{ kind: "submit", rollupId: view.rollup.id, batches }];
