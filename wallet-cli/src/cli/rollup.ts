@@ -1,6 +1,6 @@
 import type { Command } from "commander";
 import { defineCommitments } from "./commitments.ts";
-import { run } from "./run.ts";
+import { givenIn, run } from "./run.ts";
 
 const rollupHelp = `
 A sequencer proves batches of payments, and the chain verifies one proof a batch:
@@ -39,6 +39,30 @@ export function defineRollup(rollup: Command): void {
     .description("restore the account tree from chain data alone, and check its root")
     .action(run(({ commands, context }) => commands.rebuildRollup(context)));
   defineCommitments(rollup);
+  defineTransitions(rollup);
+}
+
+function defineTransitions(rollup: Command): void {
+  rollup
+    .command("prove-transition <file>")
+    .description("write one STARK that leads from a STARK rollup's root to a later one")
+    .option("--first <batch>", "the first batch, from 0 (default: the earliest that fits)")
+    .option("--last <batch>", "the last batch (default: the newest)")
+    .action(
+      run(({ commands, context, args: [file = ""], own }) =>
+        commands.proveTransition(context, {
+          file,
+          first: givenIn(own["first"]),
+          last: givenIn(own["last"]),
+        }),
+      ),
+    );
+  rollup
+    .command("verify-transition <file>")
+    .description("check such a proof between the chain's roots, without the tree; takes --verify")
+    .action(
+      run(({ commands, context, args: [file = ""] }) => commands.verifyTransition(context, file)),
+    );
 }
 
 function definePayments(rollup: Command): void {

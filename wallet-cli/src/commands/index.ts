@@ -74,11 +74,13 @@ export {
   exitRollup,
   listCommitments,
   proveRecord,
+  proveTransition,
   rebuildRollup,
   sendInRollup,
   showRollupBalance,
   showRollupStatus,
   verifyRecord,
+  verifyTransition,
   withdrawFromRollup,
 } from "./rollup/verbs.ts";
 export type { DataPlace } from "./data/on-node.ts";

@@ -12,6 +12,13 @@ import { findPorts, planNodes, rpcUrl, settingsOf } from "#processes";
 
 type Answer = Readonly<Record<string, unknown>>;
 
+interface Founding {
+  readonly votingSeconds?: number;
+  readonly basePort?: number;
+  /** More flags of `pyralogd start`. */
+  readonly flags?: readonly string[];
+}
+
 const walletProgram = fileURLToPath(
   new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url),
 );
@@ -59,20 +66,32 @@ export class SoloChain {
     return JSON.parse(stdout);
   }
 
-  /** Afterwards the key `founder` has the coins and all the stake; a vote takes 20 s. */
-  async start(): Promise<void> {
+  get rpc(): string {
+    return this.#rpc;
+  }
+
+  /** @returns what `pyralogd` prints */
+  async node(...words: readonly string[]): Promise<string> {
+    const args = [nodeProgram, ...words, "--home", join(this.#root, "node")];
+    return (await run(process.execPath, args)).stdout;
+  }
+
+  /** Afterwards the key `founder` has the coins and all the stake. */
+  async start(founding: Founding = {}): Promise<void> {
+    const { votingSeconds = 20, flags = [] } = founding;
     const home = ["--home", join(this.#root, "node")];
-    const init = [nodeProgram, "init", "solo", "--chain-id", "solo-1", "--json", ...home];
-    const { founder } = JSON.parse((await run(process.execPath, init)).stdout);
+    const { founder } = JSON.parse(
+      await this.node("init", "solo", "--chain-id", "solo-1", "--json"),
+    );
     const importing = ["keys", "import", "founder", "--private-key"];
     await this.#wallet(importing, readFileSync(founder.keyFile, "utf8"));
-    this.#shortenVotes();
-    const { basePort } = await findPorts({ clusters: 1, basePort: 33_656 });
+    this.#shortenVotes(votingSeconds);
+    const { basePort } = await findPorts({ clusters: 1, basePort: founding.basePort ?? 33_656 });
     const plan = defined(planNodes({ home: "", clusters: 1, basePort })[0], "a node is planned");
     const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
     const listeners = settings.flatMap(([name, value]) => [`--${name}`, value]);
     this.#rpc = rpcUrl(plan);
-    this.#node = spawn(process.execPath, [nodeProgram, "start", ...home, ...listeners], {
+    this.#node = spawn(process.execPath, [nodeProgram, "start", ...home, ...listeners, ...flags], {
       stdio: "ignore",
     });
     await this.#awaitBlock();
@@ -83,10 +102,11 @@ export class SoloChain {
     if (node?.kill("SIGTERM") === true) await once(node, "exit");
   }
 
-  #shortenVotes(): void {
+  #shortenVotes(seconds: number): void {
     const path = join(this.#root, "node/config/genesis.json");
     const genesis = JSON.parse(readFileSync(path, "utf8"));
-    genesis.app_state.gov = { params: { voting_period: "20s", expedited_voting_period: "10s" } };
+    const params = { voting_period: `${seconds}s`, expedited_voting_period: `${seconds / 2}s` };
+    genesis.app_state.gov = { params };
     writeFileSync(path, JSON.stringify(genesis));
   }
 

@@ -9,6 +9,13 @@ export const showRollupBalance = later(async () => (await import("./show.ts")).s
 export const showRollupStatus = later(async () => (await import("./status.ts")).showRollupStatus);
 export const withdrawFromRollup = later(async () => (await import("./pay.ts")).withdrawFromRollup);
 
+export const proveTransition = later(
+  async () => (await import("./transitions/prove.ts")).proveTransition,
+);
+export const verifyTransition = later(
+  async () => (await import("./transitions/verify.ts")).verifyTransition,
+);
+
 export const commitRecords = later(
   async () => (await import("./commitments/commit.ts")).commitRecords,
 );

@@ -19,6 +19,7 @@ const provable: readonly string[] = [
   "gov params",
   "cluster list",
   "cluster show",
+  "rollup verify-transition",
   "proof finality",
 ];
 
