@@ -18,6 +18,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["across", () => import("./across.ts")],
   ["shield", () => import("./shield.ts")],
   ["rollup", () => import("./rollup.ts")],
+  ["proofs", () => import("./proofs.ts")],
   ["replication", () => import("./replication.ts")],
   ["contracts", () => import("./contracts.ts")],
   ["sync", () => import("./sync.ts")],

@@ -30,26 +30,14 @@ export async function reportProvers(
   of: { readonly circuit: Circuit; readonly input: Order["input"]; readonly rounds: number },
 ): Promise<void> {
   const { circuit, input, rounds } = of;
-  const key = await prepareKey(circuit);
-  const { witness } = await compileCached(circuit);
-  const order: Order = {
-    input,
-    files: { witness, provingKey: { path: key.path, hash: key.provingKey } },
-  };
+  const order = await orderOf(circuit, input);
   const settings = readProverSettings();
   const native = findNativeProver(
     settings.prover === "wasm" ? { ...settings, prover: "auto" } : settings,
   );
   const costOf = async (prover: string): Promise<Cost> => {
     const costs: Cost[] = [];
-    for (let round = 0; round < rounds; round++) {
-      costs.push(
-        await measure("proving-process", (folder) => {
-          writeFileSync(join(folder, "order"), serialize(order));
-          return [join(folder, "order"), prover];
-        }),
-      );
-    }
+    for (let round = 0; round < rounds; round++) costs.push(await measureProof(order, prover));
     const middle = (part: keyof Cost): number => median(costs.map((cost) => cost[part]));
     return { whole: middle("whole"), prover: middle("prover"), megabytes: middle("megabytes") };
   };
@@ -76,6 +64,23 @@ export async function reportProvers(
   else reportOurs("native", { ...(await costOf(native)), goal: 7 });
 }
 
+export async function defaultProverCost(circuit: Circuit, input: Order["input"]): Promise<Cost> {
+  return measureProof(await orderOf(circuit, input), "wasm");
+}
+
+async function orderOf(circuit: Circuit, input: Order["input"]): Promise<Order> {
+  const key = await prepareKey(circuit);
+  const { witness } = await compileCached(circuit);
+  return { input, files: { witness, provingKey: { path: key.path, hash: key.provingKey } } };
+}
+
+function measureProof(order: Order, prover: string): Promise<Cost> {
+  return measure("proving-process", (folder) => {
+    writeFileSync(join(folder, "order"), serialize(order));
+    return [join(folder, "order"), prover];
+  });
+}
+
 /** With PYRALOG_LONG=1 the circuit is compiled too, which takes a minute. */
 export async function reportRollupKey(report: Report): Promise<void> {
   const isLong = process.env["PYRALOG_LONG"] === "1";
@@ -88,7 +93,7 @@ export async function reportRollupKey(report: Report): Promise<void> {
 }
 
 /** The shell's `times` counts the native prover too, which Node's own figures leave out. */
-async function measure(
+export async function measure(
   program: string,
   argsIn: (folder: string) => readonly string[],
 ): Promise<Cost> {

@@ -21,6 +21,7 @@ import { soakPowerCuts } from "./soak/powercut.ts";
 import { soakProperties } from "./soak/properties.ts";
 import { soakSimulator } from "./soak/sim.ts";
 import { soakStake } from "./soak/stake.ts";
+import { soakStark } from "./soak/stark.ts";
 import { soakSync } from "./soak/sync.ts";
 import { soakTwins } from "./soak/twins.ts";
 import type { SoakOptions, SoakReport } from "./soak/suite.ts";
@@ -45,6 +46,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["replication", soakReplication],
   ["sim", soakSimulator],
   ["stake", soakStake],
+  ["stark", soakStark],
   ["sync", soakSync],
   ["twins", soakTwins],
 ]);
