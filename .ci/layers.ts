@@ -46,7 +46,7 @@ export const layers: readonly (readonly string[])[] = [
   ["node/cluster/auth", "node/cluster/partitions", "node/cluster/replicas", "node/cluster/stores"],
   ["node/cluster/machine", "node/validator/app", "node/validator/stores", "node/validator/signer"],
   ["node/cluster/drivers", "node/validator/drivers", "node/config", "node/io"],
-  ["node/validator/sequencer"],
+  ["node/validator/cometbft", "node/validator/sequencer"],
   ["node/cluster/external-etcd"],
   [
     "node/federation/discovery",
@@ -56,7 +56,7 @@ export const layers: readonly (readonly string[])[] = [
   ],
   ["node/api/http2"],
   ["node/api/http", "node/api/grpc"],
-  ["node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],
+  ["node/api/abci", "node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum"],
   ["node/runtime"],
   ["wallet-cli/client", "wallet-cli/keystore", "wallet-cli/render", "wallet-cli/words"],

@@ -57,6 +57,7 @@ program
 
 const validator = program.command("validator").description("manage signing and failover");
 verbs.defineValidator(validator, shell);
+verbs.defineCometbft(program, shell);
 
 const agent = program.command("agent").description("manage the keys of the cluster's agent");
 agent

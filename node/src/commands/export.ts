@@ -8,7 +8,7 @@ import { finish } from "@pyralog/chain/base";
 import type { CommittedState, VersionedState } from "@pyralog/chain/merkle";
 import { createHeight, genesisToText, type GenesisDocument } from "@pyralog/chain/types";
 import { checkGenesis, exportGenesis } from "#validator/app";
-import { CommandError, loadNode, type NodeSetup } from "#config";
+import { CommandError, loadNode, refuseUnderCometbft, type NodeSetup } from "#config";
 import { loadState, openHistory, type History } from "#validator/drivers";
 import { openTable } from "#io";
 import type { Table } from "#ports";
@@ -26,6 +26,7 @@ export interface ExportOptions {
 export async function exportState(options: ExportOptions): Promise<string> {
   const { home, output } = options;
   const setup = loadNode({ home, environment: process.env, checkGenesis });
+  refuseUnderCometbft(setup.config, "export needs the embedded engine's validator history");
   if (output !== undefined && existsSync(output)) {
     refuse("OUTPUT_UNUSABLE", `--output ${output}: is there already; name another file`);
   }

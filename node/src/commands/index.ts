@@ -24,6 +24,7 @@ export type {
   UpgradePlan,
 };
 
+export { defineCometbft } from "./validator/define-cometbft.ts";
 export { defineValidator } from "./validator/define-validator.ts";
 export { programVersion } from "#config";
 export {

@@ -4,7 +4,7 @@
  */
 import { createHeight } from "@pyralog/chain/types";
 import { checkGenesis, missingUpgrades } from "#validator/app";
-import { ConfigError, heightSigned, loadNode, saveUpgrades, type Mistake } from "#config";
+import { ConfigError, heightSignedIn, loadNode, saveUpgrades, type Mistake } from "#config";
 
 export interface UpgradePlan {
   readonly home: string;
@@ -20,7 +20,7 @@ export function planUpgrade(plan: UpgradePlan): string {
   const { home, name } = plan;
   const { config, genesis, upgrades } = loadNode({ home, environment: process.env, checkGenesis });
   const { paths } = config;
-  const signed = heightSigned(paths.signRecord);
+  const signed = heightSignedIn(home);
   // What has not begun yet may still be put off.
   const others = upgrades.filter((one) => one.name !== name || one.height <= signed);
   refuseName(name, missingUpgrades(genesis, others));

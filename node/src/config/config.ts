@@ -3,6 +3,7 @@
  * where it has them; durations are milliseconds. What all operators agree on is genesis instead.
  */
 import type { GasPrices } from "@pyralog/chain/execution";
+import type { ChainConfig } from "./chain/chain-settings.ts";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { FederationConfig, Mode } from "./federation-settings.ts";
 import type { ExplorerConfig } from "./explorer-settings.ts";
@@ -14,6 +15,7 @@ import type { RollupConfig } from "./rollup-settings.ts";
 export interface Config {
   readonly paths: HomePaths;
   readonly general: GeneralConfig;
+  readonly chain: ChainConfig;
   readonly rpc: RpcConfig;
   readonly ethereum: EthereumConfig;
   readonly cosmos: CosmosConfig;

@@ -34,6 +34,14 @@ export type {
   RpcConfig,
   StateConfig,
 } from "./config.ts";
+export { chainEngines, type ChainConfig } from "./chain/chain-settings.ts";
+export { cometbftNodeId, dialable } from "./chain/cometbft-config.ts";
+export {
+  cometbftHome,
+  heightSignedIn,
+  refuseUnderCometbft,
+  saveCometbftHome,
+} from "./chain/cometbft-home.ts";
 export { clusterListeners } from "./cluster-conflicts.ts";
 export { isClusterUntouched } from "./cluster-settings.ts";
 export { createHome, type NewHome } from "./create-home.ts";

@@ -3,6 +3,7 @@
  * is written: reading goes on past the first, so that one run lists them all.
  */
 import { refused } from "@pyralog/chain/base";
+import { chainConflicts, chainListeners } from "./chain/chain-settings.ts";
 import { clusterConflicts, clusterListeners } from "./cluster-conflicts.ts";
 import type { Config } from "./config.ts";
 import { refuseMistakes, type Mistake } from "./config-error.ts";
@@ -59,6 +60,7 @@ export function checkConfig(sources: ConfigSources): {
   const values = readSettings((place, setting) => readFrom(layers, { place, setting, mistakes }));
   const config = freezeDeep({ paths, ...values });
   mistakes.push(...layers.flatMap(unknownKeys), ...conflicts(config));
+  mistakes.push(...chainConflicts(config));
   mistakes.push(...stateSyncConflicts(config.stateSync, paths.configToml));
   return { config, mistakes };
 }
@@ -201,6 +203,7 @@ function conflicts(config: Config): readonly Mistake[] {
   const listeners: readonly (readonly [string, TcpAddress])[] = [
     ["rpc.laddr", rpc.listen],
     ["p2p.laddr", p2p.listen],
+    ...chainListeners(config.chain),
     ...(instrumentation.prometheus
       ? [["instrumentation.prometheus_listen_addr", instrumentation.listen] as const]
       : []),

@@ -2,7 +2,7 @@
  * The libp2p peer id of an ed25519 key: base58 of the identity multihash of the key's protobuf
  * form. Written here because loading libp2p takes longer than most verbs run.
  */
-import { bytesFromHex, concatBytes } from "@pyralog/chain/base";
+import { bigEndian, bytesFromHex, concatBytes } from "@pyralog/chain/base";
 
 const alphabet = "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz";
 /** Multihash: identity, 36 bytes; protobuf: type 1 (ed25519), 32 bytes. */
@@ -17,6 +17,12 @@ export function peerIdFromPublicKey(publicKey: Uint8Array): string {
   for (; number > 0n; number /= 58n) text = (alphabet[Number(number % 58n)] ?? "") + text;
   const zeros = bytes.findIndex((byte) => byte !== 0);
   return "1".repeat(zeros) + text;
+}
+
+export function publicKeyFromPeerId(peerId: string): Uint8Array {
+  let number = 0n;
+  for (const digit of peerId) number = number * 58n + BigInt(alphabet.indexOf(digit));
+  return bigEndian(BigInt.asUintN(256, number), 32);
 }
 
 export function isPeerId(text: string): boolean {

@@ -1,5 +1,7 @@
 /** Every setting of both files, section by section, in the order in which they are written. */
 import { ok, refused } from "@pyralog/chain/base";
+import { chain } from "./chain/chain-settings.ts";
+import { consensus } from "./chain/consensus-settings.ts";
 import { cluster } from "./cluster-settings.ts";
 import type { Config } from "./config.ts";
 import { cosmos, cosmosAbout } from "./listeners/cosmos-settings.ts";
@@ -38,6 +40,7 @@ type Values = Omit<Config, "paths">;
 export function readSettings(read: ReadSetting): Values {
   return {
     general: general(read),
+    chain: chain(read),
     rpc: rpc(read),
     ethereum: ethereum(read),
     cosmos: cosmos(read),
@@ -72,6 +75,7 @@ export function settingsListed(): readonly SettingListed[] {
 
 /** What a section says about itself above its first key. */
 export const sectionAbout: Readonly<Record<string, string>> = {
+  chain: "The consensus engine.",
   rpc: "The chain's JSON-RPC server: POST, GET and WebSocket.",
   ethereum: "The Ethereum JSON-RPC server.",
   ...cosmosAbout,
@@ -279,51 +283,6 @@ function mempool(read: ReadSetting): Values["mempool"] {
     recheck: read(
       place,
       flag("recheck", { initial: true, about: "Recheck pending transactions after each block." }),
-    ),
-  };
-}
-
-function wait(name: string, told: { initial: string; about: string }): Setting<number> {
-  return duration(name, { ...told, minMs: 1 });
-}
-
-function delta(name: string): Setting<number> {
-  return duration(`${name}_delta`, { initial: "500ms", about: `Added to ${name} each round.` });
-}
-
-function consensus(read: ReadSetting): Values["consensus"] {
-  const place = { file: "config.toml", section: "consensus" } as const;
-  return {
-    proposeTimeoutMs: read(
-      place,
-      wait("timeout_propose", {
-        initial: "3s",
-        about: "How long to wait for a proposal before prevoting nil.",
-      }),
-    ),
-    proposeTimeoutDeltaMs: read(place, delta("timeout_propose")),
-    prevoteTimeoutMs: read(
-      place,
-      wait("timeout_prevote", {
-        initial: "1s",
-        about: "How long to wait after +2/3 prevotes that do not agree.",
-      }),
-    ),
-    prevoteTimeoutDeltaMs: read(place, delta("timeout_prevote")),
-    precommitTimeoutMs: read(
-      place,
-      wait("timeout_precommit", {
-        initial: "1s",
-        about: "How long to wait after +2/3 precommits that do not agree.",
-      }),
-    ),
-    precommitTimeoutDeltaMs: read(place, delta("timeout_precommit")),
-    commitTimeoutMs: read(
-      place,
-      duration("timeout_commit", {
-        initial: "1s",
-        about: "Pause between a decision and the next height: about the block interval.",
-      }),
     ),
   };
 }

@@ -39,7 +39,7 @@ export interface Run {
   readonly failed: (error: unknown) => void;
 }
 
-interface Basics {
+export interface Basics {
   readonly crypto: Crypto;
   readonly metrics: MetricsRegistry;
   readonly info: NodeInfo;

@@ -120,6 +120,7 @@ function addressTaken(error: unknown, config: Config): CommandError | undefined 
   const listeners: readonly (readonly [key: string, address: TcpAddress])[] = [
     ["p2p.laddr", config.p2p.listen],
     ["rpc.laddr", config.rpc.listen],
+    ["chain.abci_laddr", config.chain.abciListen],
     ["instrumentation.prometheus_listen_addr", config.instrumentation.listen],
     ...clusterListeners(config.cluster),
     ...cosmosListeners(config.cosmos).map(

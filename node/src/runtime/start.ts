@@ -40,6 +40,8 @@ import { InDoubtCount } from "./metrics/in-doubt-count.ts";
 import { openServices, type Served } from "./open-services.ts";
 import { chainSideOf, openExplorer } from "./explorer/open-explorer.ts";
 import { openCluster } from "./cluster/open-cluster.ts";
+import { refuseCometbftData } from "./cometbft/other-engine.ts";
+import { runOnCometbft } from "./cometbft/run-on-cometbft.ts";
 import { runWithoutChain } from "./run-without-chain.ts";
 import { openFailover } from "./failover/failover.ts";
 import { explainStart } from "./explain-start.ts";
@@ -91,7 +93,8 @@ export async function start(options: StartOptions): Promise<void> {
   try {
     const parts = { outer, logs, logOptions, links: new LinkControl(), closing, failed };
     if (withChain === undefined) await runWithoutChain({ ...parts, setup });
-    else await run({ ...parts, setup: withChain });
+    else if (setup.config.chain.engine === "embedded") await run({ ...parts, setup: withChain });
+    else await runOnCometbft({ ...parts, setup: withChain });
   } catch (error) {
     // A validator that nobody can reach or stop must not stay behind.
     await closeAll(closing, log);
@@ -150,10 +153,7 @@ async function run(parts: Run): Promise<void> {
   logEvents(node, log);
   const unwatch = watchProgress({ ...world, node, wire, log });
   closing.unshift(() => Promise.resolve(unwatch()));
-  if (state.latest().version === 0n && genesis.genesisTime > clock.now()) {
-    const facts = { genesisTime: timeToRfc3339(genesis.genesisTime) };
-    logs.module("node").write("info", "no block before the time of genesis: waiting", facts);
-  }
+  if (state.latest().version === 0n) logWaitForGenesis(parts);
   await node.start();
   closing.unshift(await runSigning({ node, failover, metrics }));
   const inDoubt = new InDoubtCount(metrics);
@@ -172,6 +172,12 @@ async function run(parts: Run): Promise<void> {
   // The chain comes first: its next block does not wait for the data.
   const chainSide = { failover, inDoubt, engine, crypto, wire, explorer };
   await openCluster({ ...parts, metrics }, chainSide);
+}
+
+function logWaitForGenesis({ setup: { genesis }, logs }: Run): void {
+  if (genesis.genesisTime <= world.clock.now()) return;
+  const facts = { genesisTime: timeToRfc3339(genesis.genesisTime) };
+  logs.module("node").write("info", "no block before the time of genesis: waiting", facts);
 }
 
 async function openPorts(parts: Run): Promise<Opened> {
@@ -202,6 +208,7 @@ async function openPorts(parts: Run): Promise<Opened> {
     metrics,
     proofs,
   });
+  refuseCometbftData(ports.applicationTable, config);
   return { ports, crypto, metrics, info, createWire };
 }
 

@@ -2,11 +2,12 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { modes, type Mode } from "@pyralog/node/config";
+import { chainEngines, modes, type ChainConfig, type Mode } from "@pyralog/node/config";
 import { basePortDefault, clustersMax, NetworkError, nodesPerCluster } from "#processes";
 
 export interface StartFlags {
   readonly mode?: string;
+  readonly chainEngine?: string;
   readonly clusters?: string;
   readonly nodes?: string;
   readonly home: string;
@@ -18,6 +19,7 @@ export interface StartFlags {
 
 export interface StartOptions {
   readonly mode?: Mode;
+  readonly chainEngine?: ChainConfig["engine"];
   readonly clusters: number | undefined;
   readonly nodes: number | undefined;
   readonly home: string;
@@ -36,6 +38,7 @@ export function startOptionsFrom(flags: StartFlags): StartOptions {
   const { clusters, nodes, genesis } = flags;
   return {
     ...(flags.mode === undefined ? {} : { mode: modeFrom(flags.mode) }),
+    ...(flags.chainEngine === undefined ? {} : { chainEngine: chainEngineFrom(flags.chainEngine) }),
     clusters:
       clusters === undefined
         ? undefined
@@ -81,6 +84,13 @@ function nodesFrom(text: string): number {
     code: "OPTION_INVALID",
     message: `--nodes ${text} cannot be; a cluster has ${nodesPerCluster.join(", ")} machines`,
   });
+}
+
+function chainEngineFrom(text: string): ChainConfig["engine"] {
+  const engine = chainEngines.find((known) => known === text);
+  if (engine !== undefined) return engine;
+  const message = `--chain-engine ${text} cannot be; write one of ${chainEngines.join(", ")}`;
+  throw new NetworkError({ code: "OPTION_INVALID", message });
 }
 
 function modeFrom(text: string): Mode {

@@ -32,6 +32,7 @@ import { foundFailover } from "./failover-homes.ts";
 import type { JsonValue } from "./merge-patch.ts";
 import { loadNetworkFile, networkPath, type NetworkFile } from "./network-file.ts";
 import { NetworkError } from "./network-error.ts";
+import { chooseChainEngine, type ChainEngineName } from "./outside/cometbft.ts";
 import { planUpgrades } from "./plan-upgrade.ts";
 import { basePortDefault, placeOf, planNamed, planNodes } from "./plan.ts";
 import { planHomes, sequencerName, writeHomes, type PlannedHome } from "./planned-homes.ts";
@@ -58,6 +59,8 @@ export interface NetworkOptions {
   readonly clusters: number | undefined;
   /** Machines per cluster. Nothing: as many as there are, or one. */
   readonly nodes?: number | undefined;
+  /** By default the present one, or the embedded one. */
+  readonly chainEngine?: ChainEngineName | undefined;
   readonly reset: boolean;
   /** The path of a JSON merge patch onto the local genesis. */
   readonly genesisPatch: string | undefined;
@@ -69,7 +72,8 @@ const clustersDefault = 4;
 const noChain: LocalChain = { chainId: "", prefix: "", denom: "" };
 
 /** @throws NetworkError `NETWORK_DIFFERS`, `GENESIS_PATCH_INVALID`, `OPTION_INVALID` */
-export async function openLocalNetwork(options: NetworkOptions): Promise<LocalNetwork> {
+export async function openLocalNetwork(asked: NetworkOptions): Promise<LocalNetwork> {
+  const options = { ...asked, chainEngine: chooseChainEngine(asked) };
   const { home } = options;
   const nodes = nodesOfNetworkHome(home);
   if (nodes.length === 0) return createLocalNetwork(options, { number: 1, kept: [] });
@@ -112,7 +116,7 @@ async function createLocalNetwork(
   options: NetworkOptions,
   { number, kept }: { readonly number: number; readonly kept: readonly string[] },
 ): Promise<LocalNetwork> {
-  const { home, mode = "network", nodes: machines = 1 } = options;
+  const { home, mode = "network", nodes: machines = 1, chainEngine = "embedded" } = options;
   const { clusters = mode === "single" ? 1 : clustersDefault } = options;
   refuseWithoutChain({ ...options, mode, clusters });
   const shape = { home, clusters, nodes: machines, basePort: basePortDefault };
@@ -124,10 +128,10 @@ async function createLocalNetwork(
       : { chain: noChain, accounts: [], genesis: undefined };
   if (kept.length === 0) clearNetwork(home);
   mkdirSync(home, { recursive: true });
-  await writeHomes(nodes, { mode, genesis });
+  await writeHomes(nodes, { mode, genesis, chainEngine });
   if (genesis !== undefined) {
     saveDevAccounts(home, accounts);
-    await foundFailover(nodes);
+    if (chainEngine === "embedded") await foundFailover(nodes);
   }
   return {
     ...chain,

@@ -61,10 +61,11 @@ export async function createNodeHome(plan: NodePlan, around: Around): Promise<No
 
 function inheritedFrom([first]: readonly NodePlan[]): {
   readonly mode: string;
+  readonly "chain.engine": string;
   readonly "cluster.token": string;
 } {
-  const { general, cluster } = checkConfig({ home: first?.home ?? "" }).config;
-  return { mode: general.mode, "cluster.token": cluster.token };
+  const { general, chain, cluster } = checkConfig({ home: first?.home ?? "" }).config;
+  return { mode: general.mode, "chain.engine": chain.engine, "cluster.token": cluster.token };
 }
 
 /** @throws NetworkError `PORTS_TAKEN` */

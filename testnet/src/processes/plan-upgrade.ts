@@ -8,7 +8,7 @@ import type { Upgrade } from "@pyralog/chain/execution";
 import { createHeight, parseGenesis } from "@pyralog/chain/types";
 import { missingUpgrades } from "@pyralog/node/validator/app";
 import {
-  heightSigned,
+  heightSignedIn,
   homePaths,
   loadUpgrades,
   nodesOfNetworkHome,
@@ -29,7 +29,7 @@ export function planUpgrades(home: string): readonly Upgrade[] {
   if (genesis.kind === "refused" || before.kind === "refused") return [];
   const names = missingUpgrades(genesis.value, before.value);
   if (names.length === 0) return [];
-  const signed = homes.map(({ signRecord }) => heightSigned(signRecord));
+  const signed = homes.map((paths) => heightSignedIn(paths.home));
   const latest = [...signed, ...before.value.map(({ height }) => height)].reduce(
     (highest, height) => (height > highest ? height : highest),
     0n,

@@ -9,6 +9,8 @@ export interface NodePlan {
   readonly home: string;
   readonly p2pPort: number;
   readonly rpcPort: number;
+  /** Where CometBFT connects, if it is the engine. */
+  readonly abciPort: number;
   readonly metricsPort: number;
   /** Where other clusters connect, for discovery and replication. */
   readonly federationPort: number;
@@ -30,6 +32,7 @@ export const nodesPerCluster: readonly number[] = [1, 3, 5];
 /** Ports of one node lie this close together, and the next node's this far away. */
 const portStride = 10;
 const rpcOffset = 1;
+const abciOffset = 2;
 const federationOffset = 3;
 const metricsOffset = 4;
 /** Where etcd listens, beside the usual base; both move together. */
@@ -104,6 +107,7 @@ export function planNode(options: {
     home: join(home, name),
     p2pPort: base,
     rpcPort: base + rpcOffset,
+    abciPort: base + abciOffset,
     federationPort: base + federationOffset,
     metricsPort: base + metricsOffset,
     dataPort,
@@ -132,6 +136,7 @@ export function portsOf(plan: NodePlan): readonly number[] {
     failoverPort,
     ethereumPort,
     plan.federationPort,
+    plan.abciPort,
   ];
 }
 
@@ -178,6 +183,7 @@ export function settingsOf(
     .toSorted((one, other) => placeOf(one.name).machine - placeOf(other.name).machine);
   return {
     "rpc.laddr": `tcp://127.0.0.1:${node.rpcPort}`,
+    "chain.abci_laddr": `tcp://127.0.0.1:${node.abciPort}`,
     "ethereum.laddr": `tcp://127.0.0.1:${node.ethereumPort}`,
     "rest.laddr": `tcp://127.0.0.1:${node.restPort}`,
     "grpc.laddr": `tcp://127.0.0.1:${node.grpcPort}`,

@@ -60,20 +60,27 @@ export function planHomes(
 /** @param genesis undefined in a mode without a chain */
 export async function writeHomes(
   nodes: readonly PlannedHome[],
-  { mode, genesis }: { readonly mode: Mode; readonly genesis: string | undefined },
+  shape: {
+    readonly mode: Mode;
+    readonly genesis: string | undefined;
+    readonly chainEngine: string;
+  },
 ): Promise<void> {
+  const { mode, genesis } = shape;
+  const engine = { "chain.engine": shape.chainEngine };
   for (const node of nodes) {
     const paths = homePaths(node.home);
     const isSequencer = mode === "network" && node.name === sequencerName;
     if (existsSync(paths.configToml)) {
       if (genesis !== undefined) replaceFile(paths.genesis, { text: genesis, mode: 0o644 });
-      saveSettings(node.home, { mode, "rollup.sequencer": String(isSequencer) });
+      saveSettings(node.home, { mode, ...engine, "rollup.sequencer": String(isSequencer) });
       continue;
     }
     const token = mode === "network" ? "" : tokenWithoutChain;
     const own = {
       moniker: node.name,
       mode,
+      ...engine,
       "cluster.token": token,
       // The list of persistent peers is complete.
       "p2p.pex": false,

@@ -7,6 +7,7 @@ import {
   type NodeProcessOptions,
   type NodeState,
 } from "./node-process.ts";
+import { refuseLinkFaults } from "./outside/cometbft.ts";
 import { OutsideProgram, type Companion } from "./outside/outside-program.ts";
 import { settingsOf, type NodeWithPeer } from "./plan.ts";
 
@@ -102,6 +103,7 @@ export class Supervisor {
 
   /** Cuts the links between sides. */
   part(sides: readonly (readonly string[])[] = []): string {
+    refuseLinkFaults(this.#plans());
     const done = this.#disturbances.part(sides, this.#plans());
     this.#tellLinks();
     return done;
@@ -109,6 +111,7 @@ export class Supervisor {
 
   /** Makes all links of a node slow, both ways. */
   lag(name: string, lagMs = 0): string {
+    refuseLinkFaults(this.#plans());
     this.#disturbances.lag(this.#node(name).plan.name, lagMs);
     this.#tellLinks();
     return `all that ${name} says and hears is ${lagMs} ms late`;

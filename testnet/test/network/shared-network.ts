@@ -9,10 +9,16 @@ import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/
 const basePort = 19_656;
 
 let started: Promise<LocalNetwork> | undefined;
+let flags: readonly string[] = [];
+
+/** Before the first test: runs the same tests on a network with other options. */
+export function startSharedWith(options: readonly string[]): void {
+  flags = options;
+}
 
 /** Started by the first test that asks, and stopped after the last. */
 export function sharedNetwork(): Promise<LocalNetwork> {
-  started ??= startLocalNetwork({ home: aHome(), args: [`--base-port=${basePort}`] });
+  started ??= startLocalNetwork({ home: aHome(), args: [`--base-port=${basePort}`, ...flags] });
   return started;
 }
 

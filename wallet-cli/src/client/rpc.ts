@@ -1,6 +1,7 @@
 /** One node's JSON-RPC, by POST. */
 import { ClientError } from "./client-error.ts";
 import { isRecord, member } from "./json.ts";
+import { queryNode } from "./query-node.ts";
 
 export interface Rpc {
   readonly url: string;
@@ -15,10 +16,11 @@ export interface RpcOptions {
 }
 
 const timeoutDefaultMs = 10_000;
+const methodUnknown = -32_601;
 
 export function createRpc(url: string, options: RpcOptions = {}): Rpc {
   const { timeoutMs = timeoutDefaultMs, fetch: ask = fetch } = options;
-  return {
+  const rpc: Rpc = {
     url,
     async call(method, params = {}) {
       const answer = await post(url, {
@@ -27,10 +29,15 @@ export function createRpc(url: string, options: RpcOptions = {}): Rpc {
         ask,
       });
       const error = member(answer, "error");
-      if (isRecord(error)) throw refusal(method, error);
-      return member(answer, "result");
+      if (!isRecord(error)) return member(answer, "result");
+      const isOurs =
+        /^(?:finality|rollup|storage)_/.test(method) && error["code"] === methodUnknown;
+      const queried = isOurs ? await queryNode(rpc, { method, params }) : undefined;
+      if (queried === undefined) throw refusal(method, error);
+      return queried;
     },
   };
+  return rpc;
 }
 
 async function post(

@@ -3,11 +3,11 @@ import { certificateToJson, checkpointWires } from "@pyralog/chain/finality";
 import type { JsonObject } from "@pyralog/chain/types";
 import { refusal } from "#api/http";
 import { invalid, optionalHeight } from "./argument.ts";
-import type { RpcBackend } from "./backend.ts";
+import type { ChainAccess } from "#validator/engine";
 import { queryApplication } from "./query-application.ts";
 import type { Route } from "./route.ts";
 
-export function finalityMethods(backend: RpcBackend): Readonly<Record<string, Route>> {
+export function finalityMethods(backend: ChainAccess): Readonly<Record<string, Route>> {
   async function certificateAt(height: bigint): Promise<JsonObject> {
     const answer = await queryApplication(backend, {
       path: "/pyralog.checkpoints.v1.Query/Certificate",

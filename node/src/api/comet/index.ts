@@ -15,6 +15,7 @@ export type {
   RpcBackend,
   Search,
 } from "./backend.ts";
+export { callOwnMethod, type OwnServices } from "./own-methods.ts";
 export { queryApplication } from "./query-application.ts";
 export type { AskSequencer } from "./rollup-methods.ts";
 export { createRpcServer } from "./rpc-server.ts";

@@ -15,15 +15,14 @@ import {
   type RpcServer,
   type RpcSettings,
 } from "#api/http";
-import { finalityMethods } from "./finality-methods.ts";
 import { readinessOf, type Readiness } from "./health.ts";
 import { HttpHandler } from "./http-handler.ts";
-import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
+import { ownMethods, type OwnServices } from "./own-methods.ts";
 import type { Routes } from "./route.ts";
 import { createRoutes } from "./routes.ts";
 import { Subscriptions } from "./subscriptions.ts";
 
-export interface RpcServerOptions {
+export interface RpcServerOptions extends OwnServices {
   readonly backend: RpcBackend;
   readonly settings: RpcSettings;
   readonly clock: Clock;
@@ -32,8 +31,6 @@ export interface RpcServerOptions {
   readonly metrics?: Metrics;
   /** Where several listeners of one node share their limits. */
   readonly held?: ClientMemory;
-  /** Without it, only CometBFT's methods are served. */
-  readonly sequencer?: AskSequencer | undefined;
 }
 
 export function createRpcServer(options: RpcServerOptions): RpcServer {
@@ -50,8 +47,7 @@ export function createRpcServer(options: RpcServerOptions): RpcServer {
     queryBytesMax: limits.queryBytesMax,
     broadcastCommitTimeoutMs: settings.broadcastCommitTimeoutMs,
   });
-  const rollup = options.sequencer === undefined ? {} : rollupMethods(options.sequencer);
-  const routes = new Map([...comet, ...Object.entries({ ...rollup, ...finalityMethods(backend) })]);
+  const routes = new Map([...comet, ...ownMethods(options)]);
   const server = serveRoutes({
     ...options,
     routes,

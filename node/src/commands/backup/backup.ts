@@ -8,6 +8,7 @@ import {
   heightSigned,
   loadConfig,
   programVersion,
+  refuseUnderCometbft,
   requireNodeHome,
   syncDirectory,
   type Config,
@@ -42,6 +43,10 @@ export async function backup(options: BackupOptions): Promise<string> {
   const file = resolve(options.file);
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
+  if (options.chain !== false) {
+    const instead = "give --no-chain, and get the chain from peers or a copy of the stopped home";
+    refuseUnderCometbft(config, `a backup cannot hold CometBFT's stores; ${instead}`);
+  }
   const running = await layout.isRunning(home);
   const run = { ...options, config, running, scratch: scratchFor(file), pinned: new PinnedFiles() };
   try {

@@ -138,7 +138,9 @@ async function install(homes: Homes, options: RestoreHomeOptions): Promise<strin
     ...lines.filter((line) => !line.startsWith("signing is off")),
     ...(previous === undefined ? [] : [`the previous configuration is in ${previous}`]),
   ];
-  if (loadConfig({ home }).general.mode !== "network") return restored.join("\n");
+  const config = loadConfig({ home });
+  if (config.general.mode !== "network") return restored.join("\n");
+  if (config.chain.engine === "cometbft") return [...restored, cometbftNext(home)].join("\n");
   return [
     ...restored,
     chainSources[chain],
@@ -146,6 +148,14 @@ async function install(homes: Homes, options: RestoreHomeOptions): Promise<strin
     "Only if the chain has no other validator, and the old machine is gone for good:",
     shellLine([...resume, "--confirm-stopped", "--chain-halted"]),
   ].join("\n");
+}
+
+function cometbftNext(home: string): string {
+  const configure = shellLine(["pyralogd", "cometbft", "configure", "--home", home]);
+  return (
+    "CometBFT's home is not in a backup. Stop every other machine with this key, then run\n" +
+    `${configure} --sign-from-height HEIGHT\nwith a height above the chain's.`
+  );
 }
 
 /** Returns where the home's previous configuration was copied to. */

@@ -9,6 +9,7 @@ import { JsonNode } from "@pyralog/chain/types";
 import { GrpcClient } from "@pyralog/grpc";
 import {
   clusterListeners,
+  cometbftNodeId,
   failoverAddress,
   isLoopback,
   loadFailover,
@@ -40,7 +41,8 @@ export async function findRunning({ rpc, paths }: Config): Promise<RunningNode |
   const answer = await callRpc(url, { method: "status", params: {} });
   const key = loadNodeKey(paths.nodeKey);
   if (answer.kind === "refused" || key.kind === "refused") return undefined;
-  if (!JSON.stringify(answer.value ?? "").includes(key.value.peerId)) return undefined;
+  if (!JSON.stringify(answer.value ?? "").includes(cometbftNodeId(key.value.peerId)))
+    return undefined;
   return { blockTime: new JsonNode(answer.value).get("sync_info").get("latest_block_time").text() };
 }
 
@@ -71,6 +73,7 @@ function listenersOf(config: Config): readonly (readonly [key: string, address: 
   const optional = [
     ["p2p.laddr", hasChain && p2p.listen],
     ["rpc.laddr", hasChain && rpc.listen],
+    ["chain.abci_laddr", hasChain && config.chain.engine === "cometbft" && config.chain.abciListen],
     ...clusterListeners(cluster),
     ["federation.laddr", general.mode !== "single" && federation.listen],
     ["ethereum.laddr", hasChain && ethereum.listen],

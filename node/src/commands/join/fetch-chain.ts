@@ -52,11 +52,18 @@ export async function fetchStatus(url: string): Promise<ServerStatus> {
     method: "status",
     params: {},
     parse: (result) => ({
+      isCometbft: result.get("node_info").get("other").get("peer_id").absent,
       peers: peerOf(result.get("node_info"), { host, seenAt: host }),
       upgrades: upgradesFromText(result.get("node_info").get("other").get("upgrades").text()),
       earliestHeight: result.get("sync_info").get("earliest_block_height").int64(),
     }),
   });
+  if (own.isCometbft) {
+    throw joinRefused(
+      `${url} is a CometBFT, and join is for the embedded engine; use \`pyralogd init --genesis ` +
+        "FILE --chain.engine cometbft`, then `pyralogd cometbft configure`",
+    );
+  }
   const others = await ask(url, {
     method: "net_info",
     params: {},

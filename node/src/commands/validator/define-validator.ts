@@ -1,5 +1,6 @@
 /** The arguments of `pyralogd validator`. Each subcommand is loaded when it is called. */
 import type { Command } from "commander";
+import { checkConfig, refuseUnderCometbft } from "#config";
 import type { ResumeOptions } from "./resume.ts";
 import type { EnableOptions } from "./switch-failover.ts";
 import { textFromStatus } from "./text-from-status.ts";
@@ -10,6 +11,11 @@ interface Shell {
 }
 
 export function defineValidator(validator: Command, { home, print }: Shell): void {
+  validator.hook("preAction", () => {
+    const { config } = checkConfig({ home: home(), environment: process.env });
+    const instead = "use a remote signer, and see `pyralogd cometbft configure --help`";
+    refuseUnderCometbft(config, `signing and failover are CometBFT's matter; ${instead}`);
+  });
   validator
     .command("status")
     .description("show whether this node signs, and the members that can take over")

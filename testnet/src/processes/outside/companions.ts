@@ -1,4 +1,7 @@
 /** Which programs of other projects run beside each node of a local network. */
 import type { SupervisorOptions } from "../supervisor.ts";
+import { cometbftBeside } from "./cometbft.ts";
 
-export const companionsOf: SupervisorOptions["companionsOf"] = () => [];
+export const companionsOf: SupervisorOptions["companionsOf"] = (...placed) => [
+  ...cometbftBeside(...placed),
+];

@@ -1,4 +1,5 @@
 import { bigintAt, member, textAt } from "../json.ts";
+import { queryNode } from "../query-node.ts";
 import type { Rpc } from "../rpc.ts";
 
 export interface NodeStatus {
@@ -22,12 +23,15 @@ export async function fetchStatus(rpc: Rpc): Promise<NodeStatus> {
   const info = member(status, "node_info");
   const sync = member(status, "sync_info");
   const validator = member(status, "validator_info");
+  const own = member(info, "other");
+  const isCometbft = member(own, "dev") === undefined && member(own, "tx_index") !== undefined;
+  const other = isCometbft ? await queryNode(rpc, { method: "info", params: {} }) : own;
   return {
     chainId: textAt(info, "network"),
     moniker: textAt(info, "moniker"),
     version: textAt(info, "version"),
     nodeId: textAt(info, "id"),
-    dev: member(info, "other", "dev") === "true",
+    dev: member(other, "dev") === "true",
     height: bigintAt(sync, "latest_block_height"),
     time: textAt(sync, "latest_block_time"),
     appHash: textAt(sync, "latest_app_hash"),
