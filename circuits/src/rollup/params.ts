@@ -34,8 +34,8 @@ const day = 24n * hour;
 const proofGasMax = 6_000_000n;
 /** Above the most expensive operation, a payout to an address that has no account yet. */
 const operationGasMax = 64_000n;
-/** A STARK rollup's operation: its signature, and its leaves' share of the public inputs. */
-export const starkOperationGas = 50_000;
+/** A STARK rollup's operation: its leaves' share of the public inputs, and its signature if any. */
+export const starkOperationGas = { unsigned: 15_000, signed: 50_000 } as const;
 /** At the default of 10 gas for a byte of a transaction. */
 const starkBytesGas = 10n * BigInt(starkBatchProofBytesMax);
 const names = ["deadlineSeconds", "inclusionSeconds", "queueMax", "queueFee", "proofGas"] as const;
@@ -69,7 +69,7 @@ export function batchSizeMax({ txGasMax }: ChainIdentity): number {
 /** As `batchSizeMax`. Below 1 if not even the proof fits. */
 export function starkBatchSizeFitting({ txGasMax }: ChainIdentity): number {
   const gasLeft = txGasMax - proofGasMax - starkBytesGas;
-  const fitting = Number(gasLeft / (operationGasMax + BigInt(starkOperationGas))) - 1;
+  const fitting = Number(gasLeft / (operationGasMax + BigInt(starkOperationGas.signed))) - 1;
   return Math.min(fitting, starkBatchSizeMax);
 }
 

@@ -34,8 +34,9 @@ export function proofsOwed(context: Context, submitted: Submitted): readonly Owe
     oldRoot: batches[at - 1]?.newRoot ?? oldRoot,
   }));
   if (submitted.submission.system === "stark") {
-    const count = checked.reduce((sum, { operations }) => sum + operations.length, 0);
-    gas.consume(count * starkOperationGas, "rollup signatures");
+    for (const operation of checked.flatMap(({ operations }) => operations)) {
+      gas.consume(starkOperationGas["fee" in operation ? "signed" : "unsigned"], "STARK operation");
+    }
     return claims.map(({ proof, ...claim }) =>
       createOwedProof({ key: starkKeyId, inputs: inputsFromClaim(claim), proof }),
     );
