@@ -116,9 +116,9 @@ describe("an exported chain", () => {
   const proposal = ["gov", "proposals", 0];
   const little = [{ denom: "apyr", amount: "1" }];
   const cases: readonly (readonly [string, Path, Json | undefined, RegExp])[] = [
-    ["two accounts of one number", ["auth", "accounts", 0, "account_number"], "1", /from 0 to 16$/],
-    ["a gap in the numbers", ["auth", "accounts", 0, "account_number"], "17", /from 0 to 16$/],
-    ["a module's account elsewhere", ["auth", "accounts", 6, "name"], "mint", /from the module's/],
+    ["two accounts of one number", ["auth", "accounts", 0, "account_number"], "1", /from 0 to 18$/],
+    ["a gap in the numbers", ["auth", "accounts", 0, "account_number"], "99", /from 0 to 18$/],
+    ["a module's account elsewhere", ["auth", "accounts", 7, "name"], "mint", /from the module's/],
     ["a supply that is not there", ["bank", "supply", 0, "amount"], "1", /the sum of all balances/],
     ["a validator without power", ["staking", "last_validator_powers"], [], /every bonded valid/],
     ["another power", ["staking", "last_validator_powers", 0, "power"], "9", /the document's list/],

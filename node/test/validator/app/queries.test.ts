@@ -80,7 +80,7 @@ describe("auth's queries", () => {
   it("list accounts by pages, with the total, in the order of their keys", async () => {
     const auth = new AuthQuery(rpcOf(aRunningChain()));
     const whole = await auth.Accounts({});
-    assert.equal(whole.pagination?.total, 17n);
+    assert.equal(whole.pagination?.total, 18n);
     const first = await auth.Accounts({ pagination: page({ limit: 3n }) });
     const nextKey = first.pagination?.nextKey ?? new Uint8Array(0);
     const rest = await auth.Accounts({ pagination: page({ limit: 100n, key: nextKey }) });
@@ -92,7 +92,7 @@ describe("auth's queries", () => {
       pagination: page({ offset: 2n, limit: 2n, countTotal: true }),
     });
     assert.deepEqual(middle.accounts, whole.accounts.slice(2, 4));
-    assert.equal(middle.pagination?.total, 17n);
+    assert.equal(middle.pagination?.total, 18n);
   });
 
   it("know the modules' accounts, the prefix and both spellings of an address", async () => {
@@ -111,6 +111,7 @@ describe("auth's queries", () => {
       "not_bonded_tokens_pool",
       "rollup",
       "shielded",
+      "storage",
     ]);
     assert.ok((await auth.ModuleAccountByName({ name: "gov" })).account !== undefined);
     assert.equal((await auth.Bech32Prefix({})).bech32Prefix, "pyr");

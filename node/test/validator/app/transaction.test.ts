@@ -78,7 +78,7 @@ describe("a transaction that sends", () => {
   it("makes the account that it pays for the first time", () => {
     const chain = new Chain();
     assert.equal(chain.block(chain.send({ to: stranger }))[0]?.code, 0);
-    assert.equal(chain.account(stranger).accountNumber, 17n);
+    assert.equal(chain.account(stranger).accountNumber, 18n);
   });
 
   it("needs no public key once the chain knows it", () => {
