@@ -11,6 +11,7 @@ import {
   defineData,
   defineGov,
   defineReplica,
+  definePrivate,
   defineProof,
   defineProver,
   defineRollup,
@@ -72,6 +73,7 @@ defineCeremony(program.command("ceremony").description("the trusted setup of a c
 defineProof(program.command("proof").description("make and verify proofs"));
 defineProver(program.command("prover").description("the local zk-SNARK prover"));
 defineRollup(program.command("rollup").description("batched payments in the zk-SNARK rollup"));
+definePrivate(program.command("private").description("private contracts"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineReplica(program.command("replica").description("replication between clusters"));

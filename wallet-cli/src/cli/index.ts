@@ -9,3 +9,4 @@ export { run, textOf } from "./run.ts";
 export { defineShield } from "./shield.ts";
 export { defineStake, defineValidator } from "./stake.ts";
 export { defineReplica } from "./replica.ts";
+export { definePrivate } from "./private.ts";

@@ -1,7 +1,9 @@
 import type { Command } from "commander";
+import { defineCompute } from "./compute.ts";
 import { defineFinality } from "./finality.ts";
 
 /** The subcommands of `pyralog proof`. */
 export function defineProof(proof: Command): void {
+  defineCompute(proof);
   defineFinality(proof);
 }

@@ -94,3 +94,4 @@ export { changeSet, incrementCounter, listConflicts } from "./data/crdt.ts";
 export { applyTopology } from "./replica/apply.ts";
 export { addReplica, promoteReplica, removeReplica } from "./replica/change.ts";
 export { listReplicas, showReplicas } from "./replica/show.ts";
+export * from "./circuits/verbs.ts";

@@ -1,0 +1,142 @@
+/** `pyralog proof setup|register|circuits`. */
+import { existsSync, readdirSync } from "node:fs";
+import { basename, resolve } from "node:path";
+import { proverSignal, queryWires, registerWire } from "@pyralog/circuits/compute-wires";
+import { fieldCountOf } from "@pyralog/circuits/private-wires";
+import { keyIdOf } from "@pyralog/circuits/verification-key";
+import { allPages } from "#client";
+import { tableFromRows } from "#render";
+import { usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { coinOf } from "../rollup/coins.ts";
+import { act, actorOf } from "../tx/act.ts";
+import { assertHolds } from "../tx/draft-tx.ts";
+import { isFolder, keep, openFolder, saveFolder, setUp } from "./circuit-folder.ts";
+import { answerTx, ask, idIn } from "./queries.ts";
+import { readJson } from "./signals.ts";
+import { canonicalKey, checkedKey } from "./snarkjs-files.ts";
+
+interface Registration {
+  /** A `.circom` file, a circuit's folder, or a verification key. */
+  readonly source: string;
+  readonly name: string | undefined;
+  readonly url: string | undefined;
+  readonly outputs: string | undefined;
+  readonly inputs: string | undefined;
+}
+
+interface Layout {
+  readonly outputs: readonly string[];
+  readonly inputs: readonly string[];
+}
+
+export async function setUpCircuit(
+  context: Context,
+  { file, folder }: { readonly file: string; readonly folder: string },
+): Promise<void> {
+  if (context.options.dryRun === true) throw usage("this command has no dry run; omit --dry-run");
+  if (existsSync(folder) && !(isFolder(folder) && readdirSync(folder).length === 0)) {
+    throw usage(`${folder} exists, and may hold keys that are in use; name a new folder`);
+  }
+  const local = await setUp(context, file);
+  saveFolder(local, folder);
+  const { outputs, publicInputs: inputs, constraints } = local.signals;
+  const keyId = keyIdOf(canonicalKey(local.keyJson));
+  context.output.answer({
+    json: { folder, keyId, constraints, outputs, inputs },
+    text:
+      `Wrote ${folder}: ${constraints} constraints, outputs [${outputs.join(", ")}], ` +
+      `public inputs [${inputs.join(", ")}].\nNext: pyralog proof register ${folder} --from KEY`,
+  });
+}
+
+export async function registerCircuit(context: Context, asked: Registration): Promise<void> {
+  const actor = await actorOf(context);
+  const { chain } = actor;
+  const { registerFee } = (await ask(context, { method: queryWires.Params, request: {} })).params;
+  const spent = [coinOf(BigInt(registerFee), chain)];
+  await assertHolds(context, { from: context.keystore.show(actor.name), chain, spent });
+  const { keyJson, folder, ...layout } = await readSource(context, asked);
+  if (!layout.inputs.includes(proverSignal) && fieldCountOf(layout) === undefined) {
+    context.output.say(
+      `warning: without a public input named ${proverSignal}, this circuit cannot take requests; ` +
+        `add \`signal input ${proverSignal};\` and list it as public in \`component main\``,
+    );
+  }
+  const { name = nameFrom(asked.source), url = "" } = asked;
+  const circuit = { name, verificationKey: canonicalKey(keyJson), ...layout, url };
+  const value = registerWire.encode({ owner: actor.address, circuit, feeMax: registerFee });
+  const messages = [{ typeUrl: `/${registerWire.name}`, value }];
+  const found = await act(context, { actor, messages, spent, isAnsweredLater: true });
+  if (found === undefined) return;
+  const id = idIn(found, "circuit_id");
+  const kept = folder === null ? "" : ` Other provers need a copy of ${folder}`;
+  const json = { id, name, keyId: keyIdOf(circuit.verificationKey), ...layout, folder };
+  answerTx(context, { found, json, text: `Registered circuit ${id}.${kept}` });
+}
+
+async function readSource(
+  context: Context,
+  asked: Registration,
+): Promise<Layout & { readonly keyJson: unknown; readonly folder: string | null }> {
+  const { source } = asked;
+  if (!isFolder(source) && !source.endsWith(".circom")) {
+    const keyJson = readJson(source);
+    const count = checkedKey(keyJson, source).ic.length - 1;
+    return { keyJson, folder: null, ...layoutFrom(asked, count) };
+  }
+  if ((asked.outputs ?? asked.inputs) !== undefined) {
+    throw usage("--outputs and --inputs are for a verification key; sources name their signals");
+  }
+  const local = await (isFolder(source) ? openFolder : setUp)(context, source);
+  const { keyJson, signals } = local;
+  checkedKey(keyJson, source);
+  const folder = keep(context, local);
+  return { keyJson, folder, outputs: signals.outputs, inputs: signals.publicInputs };
+}
+
+/** A key has no names. By default: one output, `prover` last, and inputs in between. */
+function layoutFrom(asked: Registration, count: number): Layout {
+  const inputs = asked.inputs === undefined ? undefined : namesFrom(asked.inputs, "in");
+  const outputs =
+    asked.outputs === undefined
+      ? numbered("out", count - (inputs?.length ?? count - 1))
+      : namesFrom(asked.outputs, "out");
+  const rest = count - outputs.length;
+  const layout = {
+    outputs,
+    inputs: inputs ?? (rest > 0 ? [...numbered("in", rest - 1), proverSignal] : []),
+  };
+  if (layout.inputs.length === rest) return layout;
+  throw usage(`the key has ${count} public signals; --outputs and --inputs must name each once`);
+}
+
+function namesFrom(text: string, stem: string): readonly string[] {
+  if (/^\d{1,2}$/.test(text)) return numbered(stem, Number(text));
+  return text.split(",").flatMap((name) => (name.trim() === "" ? [] : name.trim()));
+}
+
+function numbered(stem: string, length: number): readonly string[] {
+  return length === 1 ? [stem] : Array.from({ length }, (_, at) => `${stem}[${at}]`);
+}
+
+function nameFrom(source: string): string {
+  const stem = basename(resolve(source)).replace(/\.(?:circom|json)$/, "");
+  return stem === "" ? "circuit" : stem.replaceAll(/[^\w.-]/g, "_").slice(0, 64);
+}
+
+export async function listCircuits(context: Context): Promise<void> {
+  const all = await allPages(async (pagination) => {
+    const page = await ask(context, { method: queryWires.Circuits, request: { pagination } });
+    return { items: page.circuits, pagination: page.pagination };
+  });
+  const circuits = all.map(({ id, owner, keyId, circuit: { name, outputs, inputs, url } }) => {
+    return { id: String(id), name, owner, keyId, outputs, inputs, url };
+  });
+  const rows = circuits.map(({ id, name, owner, outputs, inputs }) => {
+    return [id, name, owner, outputs.join(","), inputs.join(",")];
+  });
+  const head = ["id", "name", "owner", "outputs", "public inputs"];
+  const text = rows.length === 0 ? "No circuit is registered." : tableFromRows(head, rows);
+  context.output.answer({ json: { circuits }, text });
+}
