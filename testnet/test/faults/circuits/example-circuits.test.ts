@@ -8,13 +8,15 @@ import * as tree from "@pyralog/circuits/commitments";
 import { fieldOrder } from "@pyralog/circuits/notes";
 import { encryptState } from "@pyralog/circuits/private-state";
 import { compileCached, readConstraints, readCustomCircuit } from "@pyralog/circuits/prover";
-import { Calculator } from "../../../circuits/test/prover/calculator.ts";
-import { brokenConstraints, freeSignals } from "../../../circuits/test/prover/free-signals.ts";
+import { Calculator } from "../../../../circuits/test/prover/calculator.ts";
+import { brokenConstraints, freeSignals } from "../../../../circuits/test/prover/free-signals.ts";
 
 type Input = Readonly<Record<string, unknown>>;
 
 async function example(name: string) {
-  const file = fileURLToPath(new URL(`../../../examples/circuits/${name}.circom`, import.meta.url));
+  const file = fileURLToPath(
+    new URL(`../../../../examples/circuits/${name}.circom`, import.meta.url),
+  );
   const files = await compileCached(readCustomCircuit(file));
   const calculator = new Calculator(readFileSync(files.witness.path));
   const constraints = readConstraints(readFileSync(files.constraints.path));
