@@ -24,7 +24,7 @@ import { anyOf, outcome } from "../proof-keys/a-registry.ts";
 import { aKeyFile, someSecrets, type KeySecrets } from "../verifier/a-key.ts";
 
 export const registerFee = 1000n;
-export const txGas = 50_000_000n;
+const txGas = 50_000_000n;
 export const txFee = txGas * 10n ** 9n;
 
 export function aCircuit(

@@ -16,7 +16,9 @@ export async function showInstance(
 ): Promise<void> {
   const instance = await fetchInstance(context, asked.instance);
   const registered = await fetchCircuit(context, instance.circuitId);
-  const actor = context.keystore.list().length === 0 ? undefined : await actorOf(context);
+  const { options, settings, keystore } = context;
+  const hasKey = (options.from ?? settings.from) !== undefined || keystore.list().length === 1;
+  const actor = hasKey ? await actorOf(context) : undefined;
   let state: Readonly<Record<string, string>> | null = null;
   if (actor !== undefined && instance.parties.includes(actor.address)) {
     const { fields } = await readState(context, { actor, instance });
@@ -31,7 +33,7 @@ export async function showInstance(
     ...instance.parties.map((party, at) => `${`Party ${at}`.padEnd(12)}${party}`),
     `Calls       ${instance.sequence}`,
     `Commitment  ${instance.state.commitment}`,
-    `State       ${state === null ? "encrypted; only a party can read it" : namedText(state)}`,
+    `State       ${state === null ? "encrypted; a party reads it with --from" : namedText(state)}`,
   ];
   context.output.answer({ json: { ...summaryOf(instance), state }, text: lines.join("\n") });
 }
