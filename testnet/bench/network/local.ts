@@ -10,6 +10,8 @@ interface LocalNode {
   readonly name: string;
   readonly home: string;
   readonly pid: number;
+  /** The process ids of the programs that run beside it. */
+  readonly programs?: Readonly<Record<string, number>>;
   readonly rpc: string;
   readonly metrics: string;
   /** `host:port` of the data API. */
@@ -36,6 +38,8 @@ export interface Shape {
   readonly clusters: number;
   /** Of each cluster. */
   readonly nodes: number;
+  /** Further options of `npm start`. */
+  readonly flags?: readonly string[];
 }
 
 const shapeDefault: Shape = { basePort: 31_656, clusters: 4, nodes: 1 };
@@ -53,7 +57,7 @@ export async function startLocal(patch: object, shape: Shape = shapeDefault): Pr
     nodes: shape.nodes,
   };
   const flags = Object.entries(numbers).flatMap(([name, value]) => [`--${name}`, String(value)]);
-  const args = ["--json", "--home", network, ...flags];
+  const args = ["--json", "--home", network, ...flags, ...(shape.flags ?? [])];
   const child = spawn(process.execPath, [entry, "start", ...args, "--genesis", patchPath], {
     stdio: ["ignore", "pipe", "inherit"],
   });
