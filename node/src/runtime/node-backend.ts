@@ -19,7 +19,7 @@ import type {
   PeerConnection,
   RpcBackend,
 } from "#api/comet";
-import { answerAboutNode, answerFromThePast } from "#api/cosmos";
+import { answerFromNode } from "#api/cosmos";
 import { ipFromAddress, peerInfoOf } from "./peer-info.ts";
 import { RoundEvents } from "./round-events.ts";
 
@@ -72,8 +72,7 @@ export function createBackend(parts: BackendParts): RpcBackend & ChainEngine {
     application: {
       info: () => application.info(),
       query: async (request) => {
-        const own =
-          (await answerFromThePast(backend, request)) ?? (await answerAboutNode(backend, request));
+        const own = await answerFromNode(backend, request);
         if (own !== undefined) return own;
         // Not with the others that arrived in the same turn of the loop.
         await world.timers.pause();

@@ -6,7 +6,7 @@ import { base64FromBytes, bytesFromText, ok, refused } from "@pyralog/chain/base
 import { bankQueryWires } from "@pyralog/chain/codec";
 import { JsonNode, txHash } from "@pyralog/chain/types";
 import { GrpcClient } from "@pyralog/grpc";
-import { answerAboutNode, cosmosServers } from "@pyralog/node/api/cosmos";
+import { answerFromNode, cosmosServers } from "@pyralog/node/api/cosmos";
 import { ClientMemory, type RpcServer } from "@pyralog/node/api/http";
 import { systemClock, systemTimers } from "@pyralog/node/io";
 import { createNetwork } from "@pyralog/node/validator/app";
@@ -43,7 +43,7 @@ describe("Cosmos REST and gRPC", () => {
       application: {
         ...blocks.backend.application,
         query: async (asked) =>
-          (await answerAboutNode(engine, asked)) ?? chain.query(asked.path, asked),
+          (await answerFromNode(engine, asked)) ?? chain.query(asked.path, asked),
       },
       pool: {
         ...blocks.backend.pool,

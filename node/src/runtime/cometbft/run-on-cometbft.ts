@@ -2,7 +2,7 @@
 import type { QueryRequest, QueryResponse } from "@pyralog/chain/abci";
 import { createAbciServer } from "#api/abci";
 import type { OwnServices } from "#api/comet";
-import { answerFromThePast } from "#api/cosmos";
+import { answerFromNode } from "#api/cosmos";
 import { dialable, isLoopback, textFromTcpAddress } from "#config";
 import { callRpc, systemClock, systemTimers } from "#io";
 import { createApplication } from "#validator/app";
@@ -42,7 +42,7 @@ export async function runOnCometbft(run: Run): Promise<void> {
     info: () => info,
     validatorKey: () => ({ type: "ed25519", bytes: validatorKey.publicKey }) as const,
   };
-  const engine = createCometEngine({ ...hosted, node, intercept: answerFromThePast });
+  const engine = createCometEngine({ ...hosted, node, intercept: answerFromNode });
   const rpcPort = await openServices(run, {
     engine,
     crypto,
