@@ -1,0 +1,131 @@
+/** `pyralog storage fetch`: verifies a whole replica before it writes any of its records. */
+import { bytesFromText, compareBytes, concatBytes, equalBytes } from "@pyralog/chain/base";
+import { dealStatusName, hasDealEnded, storageKeys } from "@pyralog/chain/modules";
+import { plain } from "#render";
+import { usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { roundsOf } from "../data/batches.ts";
+import type { FileRecord, Pair } from "../data/file-record.ts";
+import { rangeOf } from "../data/key-range.ts";
+import { onNode, type Connection, type DataPlace } from "../data/on-node.ts";
+import { createProgress, recordsText } from "../data/progress.ts";
+import { readPages } from "../data/read-pages.ts";
+import { RecordWriter } from "../data/record-writer.ts";
+import { actorOf } from "../tx/act.ts";
+import { Archive, secretsOf } from "./archive.ts";
+import { dealIdFrom, fetchDeal } from "./deals.ts";
+import { download, putKey } from "./transfer.ts";
+
+export interface FetchWords extends DataPlace {
+  readonly id: string;
+  readonly source: string | undefined;
+  /** In place of the prefix that was backed up. */
+  readonly into: string | undefined;
+  readonly overwrites: boolean;
+}
+
+interface Restore {
+  readonly connection: Connection;
+  readonly prefix: string;
+  readonly records: () => AsyncGenerator<FileRecord>;
+  readonly overwrites: boolean;
+}
+
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
+export async function fetchReplica(context: Context, words: FetchWords): Promise<void> {
+  const id = dealIdFrom(words.id);
+  const actor = await actorOf(context);
+  const deal = await fetchDeal(context, id);
+  const { terms } = deal;
+  if (terms.owner !== actor.address) {
+    throw usage(`deal ${id} belongs to ${terms.owner}; give that key with --from`);
+  }
+  if (deal.providerUrl === "")
+    throw usage(`deal ${id} is ${dealStatusName(deal)}: nobody stores it`);
+  const { key, seed } = secretsOf((await context.unlock(actor.name)).secretKey, terms.salt);
+  const source = { url: words.source ?? deal.providerUrl, id, copy: "replica" } as const;
+  await Archive.use(async (archive) => {
+    await download(context, { source, terms, archive });
+    const opened = await archive.open({ ...terms, key });
+    const prefix = words.into ?? decoder.decode(opened.prefix);
+    const records = () => renamed(opened.records(), { from: opened.prefix, to: prefix });
+    const dryRun = context.options.dryRun === true;
+    const work = async (_: unknown, connection: Connection): Promise<number> => {
+      const restoring = { connection, prefix, records, overwrites: words.overwrites };
+      const total = await check(restoring);
+      if (dryRun) return total;
+      await write(context, { ...restoring, total });
+      if (hasDealEnded(deal)) return total;
+      // A cluster that replaces a lost one takes over the audits.
+      await putKey(connection, { key: storageKeys.seed(terms), value: seed }).catch(() => {
+        context.output.say(`Warning: ${storageKeys.seed(terms)} was not written; audits need it.`);
+      });
+      return total;
+    };
+    const total = await onNode(context, { place: words, work });
+    const done = dryRun ? "verified, and not restored (--dry-run)," : "verified and restored";
+    context.output.answer({
+      json: { id: Number(id), prefix, records: total, dryRun },
+      text: `${recordsText(total)} ${done} under "${plain(prefix)}"`,
+    });
+  });
+}
+
+async function* renamed(
+  records: AsyncIterable<Pair>,
+  { from, to }: { readonly from: Uint8Array; readonly to: string },
+): AsyncGenerator<FileRecord> {
+  const prefix = bytesFromText(to);
+  let line = 0;
+  for await (const { key, value } of records) {
+    yield { key: concatBytes([prefix, key.subarray(from.length)]), value, line: ++line };
+  }
+}
+
+/** @yields the records that must not be replaced */
+async function* existing({
+  connection,
+  prefix,
+  overwrites,
+}: Restore): AsyncGenerator<Pair, undefined> {
+  if (overwrites) return;
+  const range = { ...rangeOf({ key: prefix, isPrefix: true }), revision: 0n };
+  for await (const page of readPages(connection, range)) yield* page.records;
+}
+
+/** Walks the backup and the cluster side by side. Returns the number of records. */
+async function check(restore: Restore): Promise<number> {
+  const others = existing(restore);
+  let other = (await others.next()).value;
+  let total = 0;
+  for await (const { key, value } of restore.records()) {
+    if (key.length === 0) throw usage("--into would leave a record without a key; name a prefix");
+    while (other !== undefined && compareBytes(other.key, key) < 0) {
+      other = (await others.next()).value;
+    }
+    if (other !== undefined && equalBytes(other.key, key) && !equalBytes(other.value, value)) {
+      throw usage(
+        `"${plain(decoder.decode(key))}" has another value in the cluster, so nothing was ` +
+          "restored; pass --overwrite, or --into another prefix",
+      );
+    }
+    total++;
+  }
+  return total;
+}
+
+async function write(
+  { output }: Context,
+  { connection, records, total }: Restore & { readonly total: number },
+): Promise<void> {
+  const writer = new RecordWriter(connection);
+  await writer.open();
+  const report = createProgress(output, "Restored");
+  let done = 0;
+  for await (const round of roundsOf(records())) {
+    await writer.write(round);
+    done += round.length;
+    report({ done, total });
+  }
+}

@@ -1,0 +1,169 @@
+/** Moves a replica between a node's RPC, the wallet's archive and a cluster's keys. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { bytesFromBase64, bytesFromText, ChainError, concatBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import {
+  dealUrlFault,
+  storageKeys,
+  storageReplica,
+  type storageWires,
+} from "@pyralog/chain/modules";
+import { createRpc, dataMethods, textAt } from "#client";
+import { plain } from "#render";
+import { CommandError, usage } from "../command-error.ts";
+import type { Context } from "../context.ts";
+import { rangeOf } from "../data/key-range.ts";
+import type { Connection, DataPlace } from "../data/on-node.ts";
+import { withRetries } from "../data/retry.ts";
+import { localNodes } from "../local-network.ts";
+import type { Archive } from "./archive.ts";
+
+type Terms = storageWires.Terms;
+type Shape = Pick<Terms, "segments" | "segmentChunks">;
+
+export interface Source {
+  readonly url: string;
+  readonly id: bigint;
+  readonly copy: "offer" | "replica";
+}
+
+const [triesMax, pauseMs] = [6, 250];
+const sayEveryMs = 1000;
+/** The node may be a block behind, or its member an entry. */
+const isTransient = /STORAGE_BUSY|CLUSTER_UNAVAILABLE|DEAL_UNKNOWN|PART_MISSING/;
+
+/** Where others reach this cluster: `--url`, else the local node with this data port, else `--node`. */
+export function publicUrl(
+  context: Context,
+  asked: DataPlace & { readonly url: string | undefined; readonly isDev: boolean },
+): string {
+  const endpoint = asked.endpoint?.replace(/^https?:\/\//, "");
+  const local = localNodes(context.home).find((node) => node.etcd === endpoint);
+  const url = asked.url ?? local?.rpc ?? context.nodeUrl;
+  const fault = dealUrlFault(url);
+  if (fault !== undefined) throw usage(`"${plain(url)}" cannot be published: ${fault}`);
+  if (!asked.isDev && /\/\/(?:127\.|localhost|\[::1\])/.test(url)) {
+    context.output.say(`Warning: other machines cannot reach ${url}; give a public --url.`);
+  }
+  return url;
+}
+
+export async function fetchPart(source: Source, part: number | "index"): Promise<Uint8Array> {
+  const { url, id, copy } = source;
+  const params = { id: String(id), copy, part: String(part) };
+  for (let tries = 1; ; tries++) {
+    try {
+      return bytesFromBase64(textAt(await createRpc(url).call("storage_part", params), "data"));
+    } catch (error) {
+      if (!(error instanceof ChainError)) throw error;
+      if (tries < triesMax && isTransient.test(error.message)) {
+        await sleep(tries * pauseMs);
+        continue;
+      }
+      const message =
+        `${url} does not serve part ${part} of deal ${id}: ${error.message} ` +
+        "(name a node of the cluster that holds it)";
+      throw new CommandError({ code: "REPLICA_UNAVAILABLE", message, cause: error });
+    }
+  }
+}
+
+/** Recomputes the root of the terms from every byte. Returns the index. */
+export async function download(
+  context: Context,
+  work: { readonly source: Source; readonly terms: Terms; readonly archive: Archive },
+): Promise<Uint8Array> {
+  const { source, terms, archive } = work;
+  const invalid = (part: string): CommandError => {
+    const message = `${part} from ${source.url} does not match the root of deal ${source.id}`;
+    return new CommandError({ code: "REPLICA_INVALID", message });
+  };
+  const index = await fetchPart(source, "index");
+  if (!storageReplica.isIndexOf(terms, index)) throw invalid("the index");
+  const report = progressOf(context, { verb: "Downloaded", shape: terms });
+  for (let number = 0; number < terms.segments; number++) {
+    const segment = await fetchPart(source, number);
+    if (!storageReplica.isSegmentOf(terms, { index, number, segment })) {
+      throw invalid(`segment ${number}`);
+    }
+    await archive.append(segment);
+    report(number);
+  }
+  return index;
+}
+
+export async function indexOf(archive: Archive, shape: Shape): Promise<Uint8Array> {
+  const roots: Uint8Array[] = [];
+  for await (const segment of archive.segments(shape)) {
+    roots.push(storageReplica.segmentRootOf(segment));
+  }
+  return concatBytes(roots);
+}
+
+export interface Upload {
+  readonly connection: Connection;
+  readonly prefix: string;
+  readonly archive: Archive;
+  readonly shape: Shape;
+  readonly index: Uint8Array;
+}
+
+/** The index comes last, so that a copy with an index is whole. */
+export async function upload(context: Context, work: Upload): Promise<void> {
+  const { connection, prefix, archive, shape, index } = work;
+  const report = progressOf(context, { verb: "Stored", shape });
+  let number = 0;
+  for await (const value of archive.segments(shape)) {
+    await putKey(connection, { key: prefix + storageKeys.part(number), value });
+    report(number++);
+  }
+  await putKey(connection, { key: prefix + storageKeys.part("index"), value: index });
+}
+
+export async function putKey(
+  connection: Connection,
+  { key, value }: { readonly key: string; readonly value: Uint8Array },
+): Promise<void> {
+  const request = { ...etcd.putRequestWire.empty(), key: bytesFromText(key), value };
+  await withRetries(connection, () => connection.node.call(dataMethods.put, request));
+}
+
+/** Returns how many keys there were. */
+export async function deleteKeys(connection: Connection, prefix: string): Promise<number> {
+  const request = { ...rangeOf({ key: prefix, isPrefix: true }), prevKv: false };
+  const remove = () => connection.node.call(dataMethods.deleteRange, request);
+  return Number((await withRetries(connection, remove)).deleted);
+}
+
+/** Takes the keys back, unless the transaction may yet reach a block or they are wanted anyway. */
+export async function undoneOnFailure<Value>(
+  work: () => Promise<Value>,
+  keys: {
+    readonly connection: Connection;
+    readonly prefixes: readonly string[];
+    readonly isWanted?: () => Promise<boolean>;
+  },
+): Promise<Value> {
+  const { connection, prefixes, isWanted } = keys;
+  try {
+    return await work();
+  } catch (error) {
+    const code = error instanceof ChainError ? error.code : "";
+    if (code !== "NOT_FINAL" && code !== "NODE_UNREACHABLE" && (await isWanted?.()) !== true) {
+      await Promise.allSettled(prefixes.map((prefix) => deleteKeys(connection, prefix)));
+    }
+    throw error;
+  }
+}
+
+function progressOf(
+  { output }: Context,
+  { verb, shape }: { readonly verb: string; readonly shape: Shape },
+): (segment: number) => void {
+  let said = performance.now();
+  return (segment) => {
+    if (performance.now() - said < sayEveryMs) return;
+    said = performance.now();
+    output.say(`${verb} ${Math.floor((100 * (segment + 1)) / shape.segments)} % of the replica.`);
+  };
+}

@@ -1,0 +1,10 @@
+/** The subcommands of `pyralog storage`, each loaded when it is called. */
+import { later } from "../later.ts";
+import { withKey } from "./deals.ts";
+
+export const offerDeal = later(async () => withKey((await import("./offer.ts")).offerDeal));
+export const acceptDeal = later(async () => withKey((await import("./accept.ts")).acceptDeal));
+export const fetchReplica = later(async () => withKey((await import("./fetch.ts")).fetchReplica));
+export const showDeals = later(async () => (await import("./manage.ts")).showDeals);
+export const cancelDeal = later(async () => (await import("./manage.ts")).cancelDeal);
+export const cleanDeals = later(async () => (await import("./manage.ts")).cleanDeals);
