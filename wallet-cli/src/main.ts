@@ -17,6 +17,7 @@ import {
   defineRollup,
   defineShield,
   defineStake,
+  defineStorage,
   defineValidator,
   run,
   textOf,
@@ -77,6 +78,9 @@ definePrivate(program.command("private").description("private contracts"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineReplica(program.command("replica").description("replication between clusters"));
+defineStorage(
+  program.command("storage").description("backups that are paid while they are proved"),
+);
 defineConfig(program.command("config").description("the wallet's settings"));
 program
   .command("status")

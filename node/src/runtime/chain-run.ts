@@ -15,6 +15,7 @@ import type { NodeInfo } from "#validator/engine";
 import { createMetrics, type MetricsRegistry } from "./metrics/metrics.ts";
 import { nodeInfoOf } from "./node-info.ts";
 import { acceptParentControl } from "./parent-control.ts";
+import type { ClusterReader } from "./storage/cluster-reader.ts";
 
 /** How the ports are made over which a node writes and speaks. */
 export interface OuterWorld {
@@ -35,6 +36,7 @@ export interface Run {
   readonly logs: Logs;
   readonly logOptions: LogOptions;
   readonly links: LinkControl;
+  readonly reader: ClusterReader;
   readonly closing: Closing;
   readonly failed: (error: unknown) => void;
 }

@@ -1,6 +1,6 @@
 /** What a chain node serves on top of its engine, whichever that is. */
 import type { Crypto } from "@pyralog/chain/crypto";
-import type { AskSequencer } from "#api/comet";
+import type { AskSequencer, ReadDealPart } from "#api/comet";
 import { ClientMemory } from "#api/http";
 import { systemClock, systemTimers } from "#io";
 import type { Clock, Log, Timers } from "#ports";
@@ -11,6 +11,7 @@ import { createMetricsServer } from "./metrics/metrics-server.ts";
 import { openCosmos } from "./open-cosmos.ts";
 import { openEthereum } from "./open-ethereum.ts";
 import { openSequencer } from "./sequencer/open-sequencer.ts";
+import { servingParts } from "./storage/open-storage.ts";
 import { signCheckpoints } from "./sign-checkpoints.ts";
 
 /** What the listeners of one node share. */
@@ -27,7 +28,9 @@ export interface Served {
   readonly crypto: Crypto;
   readonly metrics: MetricsRegistry;
   /** Opens the engine's own listener, and resolves with the port of the chain's RPC. */
-  readonly listen: (parts: Listening & { readonly sequencer: AskSequencer }) => Promise<number>;
+  readonly listen: (
+    parts: Listening & { readonly sequencer: AskSequencer; readonly storage: ReadDealPart },
+  ) => Promise<number>;
 }
 
 /** Resolves with the port of the chain's RPC. */
@@ -42,7 +45,8 @@ export async function openServices(run: Run, served: Served): Promise<number> {
   const { openTable } = outer;
   const sequencer = openSequencer({ ...world, ...rollup, engine, crypto, openTable });
   closing.unshift(() => sequencer.stop());
-  const rpcPort = await served.listen({ ...listener, sequencer: sequencer.ask });
+  const storage = servingParts(engine, run.reader);
+  const rpcPort = await served.listen({ ...listener, storage, sequencer: sequencer.ask });
   const ethereum = await openEthereum({ ...listener, config, engine });
   if (ethereum !== undefined) closing.unshift(() => ethereum.stop());
   const { prometheus, listen } = config.instrumentation;

@@ -53,6 +53,7 @@ import { createBackend } from "./node-backend.ts";
 import { logEvents } from "./log-events.ts";
 import { encodeNodeInfo } from "./peer-info.ts";
 import { recordMetrics } from "./metrics/record-metrics.ts";
+import { ClusterReader } from "./storage/cluster-reader.ts";
 import { syncStateIfNew } from "./sync-state-if-new.ts";
 import { watchProgress } from "./watch-progress.ts";
 
@@ -91,7 +92,15 @@ export async function start(options: StartOptions): Promise<void> {
     void stop(1);
   };
   try {
-    const parts = { outer, logs, logOptions, links: new LinkControl(), closing, failed };
+    const parts = {
+      outer,
+      logs,
+      logOptions,
+      links: new LinkControl(),
+      reader: new ClusterReader(),
+      closing,
+      failed,
+    };
     if (withChain === undefined) await runWithoutChain({ ...parts, setup });
     else if (setup.config.chain.engine === "embedded") await run({ ...parts, setup: withChain });
     else await runOnCometbft({ ...parts, setup: withChain });

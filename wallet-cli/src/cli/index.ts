@@ -10,3 +10,4 @@ export { defineShield } from "./shield.ts";
 export { defineStake, defineValidator } from "./stake.ts";
 export { defineReplica } from "./replica.ts";
 export { definePrivate } from "./private.ts";
+export { defineStorage } from "./storage.ts";

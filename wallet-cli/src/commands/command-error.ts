@@ -25,6 +25,8 @@ import { ChainError } from "@pyralog/chain/base";
  * - `NO_SEQUENCER`: no sequencer of this rollup answers at the URL.
  * - `OPERATION_REFUSED`: the sequencer did not accept the signed operation.
  * - `OPERATION_DROPPED`: an accepted operation became invalid before a batch held it.
+ * - `REPLICA_UNAVAILABLE`: the node does not serve a storage deal's replica.
+ * - `REPLICA_INVALID`: a replica does not match its root, or the owner's key.
  * - `CALL_FAILED`: a contract would not do what it is asked, so nothing was sent.
  * - `CONTRACT_UNKNOWN`: there is no contract at the address.
  * - `ACCOUNT_UNKNOWN`: the chain has no such account, so it cannot pay.
@@ -54,6 +56,8 @@ export type CommandErrorCode =
   | "NO_SEQUENCER"
   | "OPERATION_REFUSED"
   | "OPERATION_DROPPED"
+  | "REPLICA_UNAVAILABLE"
+  | "REPLICA_INVALID"
   | "CALL_FAILED"
   | "CONTRACT_UNKNOWN"
   | "ACCOUNT_UNKNOWN";

@@ -42,6 +42,8 @@ const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["NO_CONTRIBUTIONS", exitCodes.proofFailed],
   ["DEVELOPMENT_TAU", exitCodes.proofFailed],
   ["TRANSCRIPT_INVALID", exitCodes.proofFailed],
+  ["REPLICA_UNAVAILABLE", exitCodes.nodeUnreachable],
+  ["REPLICA_INVALID", exitCodes.proofFailed],
   ["RECEIPT_FALSE", exitCodes.proofFailed],
   ["RECORD_PROOF_FALSE", exitCodes.proofFailed],
 ]);

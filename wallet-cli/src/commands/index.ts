@@ -95,3 +95,11 @@ export { applyTopology } from "./replica/apply.ts";
 export { addReplica, promoteReplica, removeReplica } from "./replica/change.ts";
 export { listReplicas, showReplicas } from "./replica/show.ts";
 export * from "./circuits/verbs.ts";
+export {
+  acceptDeal,
+  cancelDeal,
+  cleanDeals,
+  fetchReplica,
+  offerDeal,
+  showDeals,
+} from "./storage/verbs.ts";

@@ -16,6 +16,7 @@ import { fieldsText } from "./unknown.ts";
 import type { Sentence, Speaker } from "./sentence.ts";
 import { shieldedSentences } from "./shielded.ts";
 import { stakingSentences } from "./staking.ts";
+import { storageSentences } from "./storage.ts";
 
 export {
   anyFromJson,
@@ -39,6 +40,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...shieldedSentences,
     ...proofKeySentences,
     ...rollupSentences,
+    ...storageSentences,
     ...checkpointSentences,
     ...computeSentences,
   ].map((each) => [each.typeUrl, each]),

@@ -20,3 +20,4 @@ export { queryApplication } from "./query-application.ts";
 export type { AskSequencer } from "./rollup-methods.ts";
 export { createRpcServer } from "./rpc-server.ts";
 export { createSyncingServer } from "./syncing-server.ts";
+export type { ReadDealPart } from "./storage-methods.ts";

@@ -5,18 +5,21 @@ import type { ChainAccess } from "#validator/engine";
 import { finalityMethods } from "./finality-methods.ts";
 import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
 import type { Routes, Take } from "./route.ts";
+import { storageMethods, type ReadDealPart } from "./storage-methods.ts";
 
 export interface OwnServices {
   readonly backend: ChainAccess;
   /** Without it, the rollup's methods are not served. */
   readonly sequencer?: AskSequencer | undefined;
+  readonly storage?: ReadDealPart;
 }
 
-export function ownMethods({ backend, sequencer }: OwnServices): Routes {
+export function ownMethods({ backend, sequencer, storage }: OwnServices): Routes {
   return new Map(
     Object.entries({
       ...finalityMethods(backend),
       ...(sequencer === undefined ? {} : rollupMethods(sequencer)),
+      ...(storage === undefined ? {} : storageMethods(storage)),
     }),
   );
 }
