@@ -3,11 +3,19 @@ import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { chainEngines, modes, type ChainConfig, type Mode } from "@pyralog/node/config";
-import { basePortDefault, clustersMax, NetworkError, nodesPerCluster } from "#processes";
+import {
+  basePortDefault,
+  clustersMax,
+  dataEngines,
+  NetworkError,
+  nodesPerCluster,
+  type DataEngine,
+} from "#processes";
 
 export interface StartFlags {
   readonly mode?: string;
   readonly chainEngine?: string;
+  readonly dataEngine?: string;
   readonly clusters?: string;
   readonly nodes?: string;
   readonly home: string;
@@ -20,6 +28,7 @@ export interface StartFlags {
 export interface StartOptions {
   readonly mode?: Mode;
   readonly chainEngine?: ChainConfig["engine"];
+  readonly dataEngine?: DataEngine;
   readonly clusters: number | undefined;
   readonly nodes: number | undefined;
   readonly home: string;
@@ -39,6 +48,7 @@ export function startOptionsFrom(flags: StartFlags): StartOptions {
   return {
     ...(flags.mode === undefined ? {} : { mode: modeFrom(flags.mode) }),
     ...(flags.chainEngine === undefined ? {} : { chainEngine: chainEngineFrom(flags.chainEngine) }),
+    ...(flags.dataEngine === undefined ? {} : { dataEngine: dataEngineFrom(flags.dataEngine) }),
     clusters:
       clusters === undefined
         ? undefined
@@ -90,6 +100,13 @@ function chainEngineFrom(text: string): ChainConfig["engine"] {
   const engine = chainEngines.find((known) => known === text);
   if (engine !== undefined) return engine;
   const message = `--chain-engine ${text} cannot be; write one of ${chainEngines.join(", ")}`;
+  throw new NetworkError({ code: "OPTION_INVALID", message });
+}
+
+function dataEngineFrom(text: string): DataEngine {
+  const engine = dataEngines.find((known) => known === text);
+  if (engine !== undefined) return engine;
+  const message = `--data-engine ${text} cannot be; write one of ${dataEngines.join(", ")}`;
   throw new NetworkError({ code: "OPTION_INVALID", message });
 }
 

@@ -41,6 +41,7 @@ export function startCommand(home: () => string): Command {
     .option("--clusters <n>", "validators, one cluster each, 1 to 16 (default: 4)")
     .option("--nodes <n>", "machines per cluster: 1, 3 or 5 (default: 1)")
     .option("--chain-engine <engine>", "embedded (default), or cometbft from the PATH")
+    .option("--data-engine <engine>", "embedded (default), or etcd from the PATH")
     .option("--reset", "discard the network and start one with a new chain id")
     .option("--json", "one JSON object a line on standard output, the ready event first")
     .option("--base-port <port>", "shifts all ports", basePortText)

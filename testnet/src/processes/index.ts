@@ -34,3 +34,4 @@ export { findPorts } from "./ports.ts";
 export { Session, type SessionOptions } from "./session.ts";
 export { Yardstick } from "./yardstick.ts";
 export { isServing } from "./serving-nodes.ts";
+export { dataEngines, type DataEngine } from "./outside/etcd.ts";

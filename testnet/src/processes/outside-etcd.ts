@@ -1,7 +1,9 @@
-import { checkConfig, textFromEndpoints } from "@pyralog/node/config";
+import { checkConfig, textFromEndpoints, textFromTcpAddress } from "@pyralog/node/config";
 
-/** The etcd elsewhere that keeps a node's data, if the settings in its home name one. */
+/** Where clients reach the external etcd of a node, if it has one: its data port, or etcd. */
 export function outsideEtcdOf({ home }: { readonly home: string }): string | undefined {
   const { engine, etcd } = checkConfig({ home }).config.cluster;
-  return engine === "etcd" ? textFromEndpoints(etcd) : undefined;
+  if (engine !== "etcd") return undefined;
+  const { proxyListen } = etcd;
+  return proxyListen === undefined ? textFromEndpoints(etcd) : textFromTcpAddress(proxyListen);
 }

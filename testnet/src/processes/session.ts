@@ -25,6 +25,7 @@ import { logPath } from "./log-file.ts";
 import type { NodeExit, NodeProcessOptions } from "./node-process.ts";
 import type { Around } from "./new-member.ts";
 import { companionsOf } from "./outside/companions.ts";
+import { chooseDataEngine, placeEtcd, runsEtcd, type DataEngine } from "./outside/etcd.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";
 import {
   explorerUrl,
@@ -42,6 +43,8 @@ import { Supervisor, type NodeReport } from "./supervisor.ts";
 
 export interface SessionOptions extends NetworkOptions, Pick<NodeProcessOptions, "faucet"> {
   readonly basePort: number;
+  /** By default the present one, or the embedded one. */
+  readonly dataEngine?: DataEngine | undefined;
   /** How long the network may get no nearer to its first new block; two minutes unless given. */
   readonly readyTimeoutMs?: number;
   /** Now and then, until the network is ready. */
@@ -108,6 +111,7 @@ export class Session {
   static async start(options: SessionOptions): Promise<Session> {
     const { home } = options;
     await refuseSecondRun(home);
+    const dataEngine = chooseDataEngine(options);
     const network = await openLocalNetwork(options);
     const { basePort, taken } = await findPorts({
       clusters: network.peerIds.size,
@@ -115,6 +119,7 @@ export class Session {
     });
     const planned = planNamed({ home, names: [...network.peerIds.keys()], basePort });
     const plans = await Promise.all(planned.map(withFreePorts));
+    if (dataEngine === "etcd") placeEtcd(plans);
     const session = new Session({ options, network, basePort, portTaken: taken, plans });
     try {
       session.#supervisor.startAll();
@@ -327,6 +332,7 @@ export class Session {
       accounts: this.#accounts,
     });
     this.#accounts = accounts;
+    if (this.#nodes.some((one) => runsEtcd(one))) placeEtcd([node]);
     this.#startNew(await withFreePorts(node));
     return node.name;
   }

@@ -69,7 +69,7 @@ export function dataPortMethods(backend: ClusterBackend): Methods {
   return methodsOf(new ClusterHandler({ backend, nowSecond }));
 }
 
-function methodsOf(door: ClusterHandler, directory?: Promise<ClusterDirectory>): Methods {
+export function methodsOf(door: ClusterHandler, directory?: Promise<ClusterDirectory>): Methods {
   return {
     ...keyValueMethods(door),
     ...watchMethods(door),

@@ -12,4 +12,5 @@ export { createIdServer } from "./id-server.ts";
 export { etcdLimits } from "./limits.ts";
 export { withMembers, type MemberClient } from "./member-client.ts";
 export { withPartitions, type PartitionClient } from "./partition-client.ts";
+export { createProxyServer } from "./proxy/proxy-server.ts";
 export type { ClusterDirectory } from "./services/discovery.ts";

@@ -1,6 +1,7 @@
 /** What keeps a node from an etcd that runs elsewhere, in words that say where and what to do. */
 import { ChainError } from "@pyralog/chain/base";
-import { statusCode, type GrpcError } from "@pyralog/grpc";
+import { GrpcError, statusCode } from "@pyralog/grpc";
+import { ClusterError } from "#cluster/mvcc";
 
 /**
  * - `ETCD_UNREACHABLE`: nothing answers but learners and members without a leader; it may pass.
@@ -36,7 +37,7 @@ interface Place {
 
 /** One endpoint's failure. What went wrong on the way there is known by the system's codes. */
 export function etcdErrorFrom(error: GrpcError, { endpoint, prefix }: Place): EtcdError {
-  const isRefusal = error.code === "REFUSED" && !isOfOneMember(error);
+  const isRefusal = isOfRequest(error);
   const reason = isRefusal ? error.message : reasonOf(error);
   const { code, problem, remedy } = isRefusal
     ? explainRefusal(error, prefix)
@@ -47,6 +48,29 @@ export function etcdErrorFrom(error: GrpcError, { endpoint, prefix }: Place): Et
     facts: { endpoint, reason },
     cause: error,
   });
+}
+
+/** Whether any member would refuse the request alike. */
+export function isOfRequest(error: GrpcError): boolean {
+  return error.code === "MESSAGE_TOO_LARGE" || (error.code === "REFUSED" && !isOfOneMember(error));
+}
+
+/** Whether the response exceeded what the caller accepts. */
+export function isTooLarge(error: unknown): boolean {
+  const cause = error instanceof EtcdError ? error.cause : undefined;
+  return cause instanceof GrpcError && cause.code === "MESSAGE_TOO_LARGE";
+}
+
+export function isCompacted(error: unknown): boolean {
+  return error instanceof EtcdError && String(error.facts["reason"]).includes("required revision");
+}
+
+/** As clients and drivers know failures. @throws what is neither kind of error */
+export function clusterErrorFrom(error: unknown): ClusterError {
+  if (error instanceof ClusterError) return error;
+  if (!(error instanceof EtcdError)) throw error;
+  if (error.code === "ETCD_UNREACHABLE") return new ClusterError("NO_LEADER");
+  return new ClusterError("ENGINE_REFUSED", error.message);
 }
 
 /** Another member may answer, or this one later. */

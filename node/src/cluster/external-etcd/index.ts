@@ -1,7 +1,24 @@
 /**
- * A cluster whose data lives in an external etcd: the client with failover, and IDs reserved
- * there.
+ * A cluster whose data lives in an external etcd: the client with failover, reserved ids, and the
+ * member that keeps grants, locks and replication state there.
  */
+export { Election, type ElectionView } from "./election.ts";
 export { EtcdError, type EtcdErrorCode } from "./etcd-error.ts";
+export { openEtcdMember, type EtcdMember } from "./etcd-member.ts";
+export type { ExternalEtcd } from "./external-etcd.ts";
 export { externalEtcdLimits } from "./limits.ts";
-export { openExternal } from "./open-external.ts";
+export { createEtcdClient, openExternal } from "./open-external.ts";
+export {
+  chunksOf,
+  deleteOf,
+  dryRunOf,
+  isWrittenAt,
+  operationOf,
+  overlaps,
+  putOf,
+  rangeMethod,
+  rangeOf,
+  singleKey,
+  txnMethod,
+} from "./requests.ts";
+export type { Write, Written } from "./shared-writes.ts";

@@ -38,18 +38,29 @@ export interface ExternalOptions {
 }
 
 export interface ExternalCluster {
+  readonly client: ExternalEtcd;
   readonly ids: ExternalIds;
   close(): void;
 }
 
-/** @throws EtcdError, ClusterError */
-export async function openExternal(options: ExternalOptions): Promise<ExternalCluster> {
-  const { access, node, clock, timers, log } = options;
+/** A client that logs its failures. @param kept what etcd keeps for it, such as "the data" */
+export function createEtcdClient(
+  { access, clock, timers, log }: Omit<ExternalOptions, "node">,
+  kept: string,
+): ExternalEtcd {
   const waiting = ({ message }: EtcdError): void => {
     const facts = { reason: message, secondsMax: externalEtcdLimits.callMsMax / 1000 };
-    log.write("warn", "waiting for the etcd that keeps the data", facts);
+    log.write("warn", `waiting for the etcd that keeps ${kept}`, facts);
   };
-  const outside = new ExternalEtcd(access, { clock, timers, waiting });
+  const refusing = ({ message: reason }: EtcdError): void =>
+    log.write("error", `the etcd that keeps ${kept} refuses this node`, { reason });
+  return new ExternalEtcd(access, { clock, timers, waiting, refusing });
+}
+
+/** @throws EtcdError, ClusterError */
+export async function openExternal(options: ExternalOptions): Promise<ExternalCluster> {
+  const { access, node, clock, log } = options;
+  const outside = createEtcdClient(options, "the data");
   try {
     const version = await versionOf(outside);
     if (version !== undefined) assertKnown(version, access);
@@ -64,7 +75,7 @@ export async function openExternal(options: ExternalOptions): Promise<ExternalCl
       value: bytesFromText(JSON.stringify(value)),
     });
     log.write("info", "an etcd elsewhere keeps the data", { version, ...value });
-    return { ids, close: () => outside.close() };
+    return { client: outside, ids, close: () => outside.close() };
   } catch (error) {
     outside.close();
     throw error;

@@ -4,24 +4,13 @@
  */
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { GrpcMethod } from "@pyralog/grpc";
 import { ClusterError } from "#cluster/mvcc";
 import type { Reservations } from "#cluster/drivers";
 import { nextEpoch, reserve, type IdRange } from "#cluster/obelisk";
 import { externalEtcdLimits } from "./limits.ts";
 import { EtcdError } from "./etcd-error.ts";
 import type { ExternalEtcd } from "./external-etcd.ts";
-
-const txn: GrpcMethod<etcd.TxnRequest, etcd.TxnResponse> = {
-  path: "/etcdserverpb.KV/Txn",
-  request: etcd.txnRequestWire,
-  response: etcd.txnResponseWire,
-};
-const range: GrpcMethod<etcd.RangeRequest, etcd.RangeResponse> = {
-  path: "/etcdserverpb.KV/Range",
-  request: etcd.rangeRequestWire,
-  response: etcd.rangeResponseWire,
-};
+import { rangeMethod, txnMethod } from "./requests.ts";
 
 export class EtcdReservations implements Reservations {
   readonly #etcd: Pick<ExternalEtcd, "call">;
@@ -44,7 +33,7 @@ export class EtcdReservations implements Reservations {
       if (reserved === undefined) throw new ClusterError("IDS_EXHAUSTED");
       const from = this.#seen;
       const request = swap(this.#key, { from, to: reserved.end });
-      const { succeeded, responses } = await this.#etcd.call(txn, request);
+      const { succeeded, responses } = await this.#etcd.call(txnMethod, request);
       if (succeeded) {
         this.#note(reserved, from);
         return reserved;
@@ -57,7 +46,7 @@ export class EtcdReservations implements Reservations {
   /** Nobody else has reserved ids behind this one. @throws EtcdError, ClusterError */
   async confirm(id: bigint): Promise<void> {
     const request = { ...etcd.rangeRequestWire.empty(), key: bytesFromText(this.#key) };
-    const number = this.#numberIn(await this.#etcd.call(range, request));
+    const number = this.#numberIn(await this.#etcd.call(rangeMethod, request));
     if (number !== this.#own || id < this.#first) throw new ClusterError("LEADER_CHANGED");
   }
 

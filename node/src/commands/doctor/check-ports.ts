@@ -68,7 +68,7 @@ export async function checkPorts(config: Config, isRunning: boolean): Promise<re
 
 function listenersOf(config: Config): readonly (readonly [key: string, address: TcpAddress])[] {
   const { general, p2p, rpc, ethereum, instrumentation, cluster, federation, paths } = config;
-  const failover = loadFailover(paths.home);
+  const failover = cluster.engine === "etcd" ? undefined : loadFailover(paths.home);
   const hasChain = general.mode === "network";
   const optional = [
     ["p2p.laddr", hasChain && p2p.listen],
@@ -103,11 +103,15 @@ export async function checkDataPort(
   isRunning: boolean,
 ): Promise<readonly Finding[]> {
   const { ok, warn } = findingsOf("data-port");
-  const { engine, listen, certFile, clientCaFile } = config.cluster;
-  if (engine === "etcd" || listen === undefined) return [ok("this node serves no data")];
+  const { engine, certFile, clientCaFile } = config.cluster;
+  const listen = engine === "etcd" ? config.cluster.etcd.proxyListen : config.cluster.listen;
+  if (listen === undefined) return [ok("this node serves no data")];
   const place = textFromTcpAddress(listen);
   if (isLoopback(listen)) return [ok(`${place} is reachable from this machine only`)];
   if (clientCaFile !== "") return [ok(`${place} requires client certificates`)];
+  if (engine === "etcd") {
+    return [warn(`${place} is public: see that etcd has authentication, and the port has TLS`)];
+  }
   const remedy = "run `etcdctl auth enable`, or set cluster.laddr to 127.0.0.1";
   try {
     const isLocal = isRunning && (await bindError(listen)) === "EADDRINUSE";

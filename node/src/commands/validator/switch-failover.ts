@@ -55,6 +55,11 @@ export function enableFailover(options: EnableOptions): Promise<string> {
     if (conflict !== undefined) throw refusal(conflict);
     const change = { home, data, failover };
     const next = key === undefined ? await found(change, newKey) : await join(change, key);
+    const { engine, etcd } = config.cluster;
+    if (engine === "etcd") {
+      const place = `the sign record is in etcd under ${etcd.signPrefix}`;
+      return `failover is on; ${place}, so an etcd outage stops votes\n${next}`;
+    }
     const address = textFromTcpAddress(failoverAddress(config.cluster.peerListen, failover));
     return `failover is on; the other members must be able to reach ${address}\n${next}`;
   });

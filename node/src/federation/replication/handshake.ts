@@ -1,4 +1,5 @@
 /** What both ends of a subscription check of each other before any change flows. */
+import { etcd } from "@pyralog/chain/codec";
 import { counterOf, isVersionVector } from "#cluster/crdt";
 import { ClusterError } from "#cluster/mvcc";
 import {
@@ -63,7 +64,9 @@ export class Binding {
    */
   async meet(theirs: About): Promise<void> {
     const { replica, address } = this;
-    const error = mismatchOf(replica, theirs);
+    const isRemote = theirs.mode === etcd.replicaMode.remote;
+    const { remoteRefusal } = this.#parts.given;
+    const error = mismatchOf(replica, theirs) ?? (isRemote ? remoteRefusal : undefined);
     if (error !== undefined) throw error;
     const { actor, seen, placement } = replica;
     if (counterOf(theirs.seen, actor) > counterOf(seen, actor)) {

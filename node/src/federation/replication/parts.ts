@@ -26,6 +26,8 @@ export interface ReplicatorParts {
   readonly log: Log;
   /** A mistake of ours. */
   readonly failed: (error: unknown) => void;
+  /** Why this cluster cannot serve peers in mode `remote`, if so. */
+  readonly remoteRefusal?: ClusterError;
   /** Lower than in production, so that a test soon needs repairs. */
   readonly logRevisionsMax?: number | undefined;
 }

@@ -126,6 +126,7 @@ function checkWrite({ put, deleteRange, txn }: ForwardedWrite): ClusterError | u
 }
 
 async function read(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
+  refuse(parts.given.remoteRefusal);
   const { range } = call;
   const txn = range === undefined ? call.txn : undefined;
   refuse((range && checkRangeRequest(range)) ?? (txn && checkTxnRequest(txn)));
@@ -157,7 +158,7 @@ async function pollWatch(
   parts: Parts,
   { peer, watch }: { readonly peer: string; readonly watch: etcd.WatchCreateRequest },
 ): Promise<Uint8Array> {
-  refuse(checkWatchRequest(watch));
+  refuse(parts.given.remoteRefusal ?? checkWatchRequest(watch));
   if (watch.startRevision <= 0n) await parts.member.readBarrier();
   const { machine } = parts.member;
   const range = { ...etcd.rangeRequestWire.empty(), key: watch.key, rangeEnd: watch.rangeEnd };

@@ -1,13 +1,38 @@
 /**
- * Where an etcd elsewhere keeps the cluster's data: a thread like the one of an own cluster, which
- * enters the node there, and gives out ids if clients are to get any.
+ * The cluster's thread where an external etcd keeps the data: it runs the same cross-cluster and
+ * replication drivers as the embedded one, and the optional data and id ports.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { parentPort, workerData } from "node:worker_threads";
-import { assert } from "@pyralog/chain/base";
-import { createIdServer } from "#api/etcd";
-import { openExternal } from "#cluster/external-etcd";
-import { createLog, peerIdFromSecretKey, systemClock, systemTimers } from "#io";
+import { assert, bytesFromText, emptyBytes, latin1FromBytes } from "@pyralog/chain/base";
+import { createIdServer, createProxyServer } from "#api/etcd";
+import {
+  EtcdError,
+  openEtcdMember,
+  openExternal,
+  rangeMethod,
+  rangeOf,
+  singleKey,
+  type EtcdMember,
+} from "#cluster/external-etcd";
+import { ClusterError } from "#cluster/mvcc";
+import type { TcpAddress } from "#config";
+import { Replicator, replicationMetrics } from "#federation/replication";
+import {
+  createLog,
+  LinkControl,
+  loadCrypto,
+  openDisk,
+  peerIdFromSecretKey,
+  systemClock,
+  systemEntropy,
+  systemTimers,
+} from "#io";
+import { startFederation } from "../federation/cluster-federation.ts";
+import type { ReadCall } from "../storage/cluster-reader.ts";
+import { hostNamesOf } from "./client-urls.ts";
 import { listenAt, tlsFrom } from "./listening.ts";
+import { ThreadChain } from "./thread-chain.ts";
 import {
   portableFrom,
   type ClusterCall,
@@ -17,36 +42,101 @@ import {
 
 assert(parentPort !== null, "this file is the entry of a thread");
 const parent = parentPort;
-const tell = (news: ClusterEvent): void => parent.postMessage(news);
+const metricsEveryMs = 1_000;
+const stopMsMax = 1_000;
+const tell = (event: ClusterEvent): void => parent.postMessage(event);
+const failed = (error: unknown): void => tell({ kind: "failed", error: portableFrom(error) });
 // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- our own other half sends it
-run(workerData as ClusterOrder).catch((error: unknown) => {
-  tell({ kind: "failed", error: portableFrom(error) });
-});
+run(workerData as ClusterOrder).catch(failed);
 
 async function run(order: ClusterOrder): Promise<void> {
-  const { config, etcd: access, moniker, secretKey, address } = order;
+  const { config, etcd: access, moniker: name, secretKey, address } = order;
   assert(access !== undefined, "it was told where that etcd is");
   const log = createLog(order.log).module("cluster");
+  const links = new LinkControl(order.links);
   const id = await peerIdFromSecretKey(secretKey);
-  const world = { clock: systemClock, timers: systemTimers, log };
-  const outside = await openExternal({ access, node: { id, name: moniker, address }, ...world });
-  const { idsListen } = config.etcd;
-  const server =
-    idsListen === undefined
-      ? undefined
-      : createIdServer({ ids: outside.ids, ...idsListen, ...tlsFrom(config), log });
-  if (idsListen !== undefined && server !== undefined) await listenAt(idsListen, server);
-  parent.on("message", ({ kind }: ClusterCall) => {
-    if (kind === "stop") void stop();
+  const world = { clock: systemClock, timers: systemTimers, entropy: systemEntropy, log, failed };
+  const { client, ids } = await openExternal({ ...world, access, node: { id, name, address } });
+  const disk = await openDisk(`${order.directory}-etcd`);
+  const member = await openEtcdMember({ ...world, client, disk, settings: config.etcd, node: id });
+  const { crypto } = await loadCrypto();
+  const chain = new ThreadChain({ order, member, crypto, log, tell });
+  const federation = await startFederation({
+    ...world,
+    member,
+    crypto,
+    links,
+    secretKey,
+    order: order.federation,
+    chainPeers: (discovered) => tell({ kind: "peers", discovered }),
   });
-  // They hold keys for as long as the chain decides, which no client of etcd can.
-  log.write("info", 'no transactions across clusters: they need cluster.engine = "embedded"');
+  const remoteRefusal = new ClusterError("ENGINE_UNSUPPORTED", "a peer in mode remote");
+  const { network } = federation;
+  const replicator = new Replicator({ ...world, member, network, remoteRefusal });
+  relayMetrics({ member, replicator }, "");
+  const served = { ...tlsFrom(config), ids, log, member, replicator };
+  const proxied = {
+    ...served,
+    directory: federation.directory,
+    hostNames: hostNamesOf(config, id),
+  };
+  const servers = [
+    await listening(config.etcd.idsListen, (at) =>
+      createIdServer({ ids, log, ...tlsFrom(config), ...at }),
+    ),
+    await listening(config.etcd.proxyListen, (at) => createProxyServer({ ...proxied, ...at })),
+  ];
+  parent.on("message", (call: ClusterCall) => {
+    if (call.kind === "links") links.set(call.conditions);
+    else if (call.kind === "stop") void stop();
+    else if (call.kind === "key") answerKey(call, member).catch(failed);
+    else if (call.kind !== "describe") chain.hear(call);
+  });
   tell({ kind: "open" });
 
   async function stop(): Promise<void> {
-    await server?.close();
-    outside.close();
+    replicator.close();
+    const closed = Promise.all([...servers.map(async (one) => one?.close()), federation.stop()]);
+    // etcd may be down, and the node must stop all the same.
+    await Promise.race([Promise.all([closed, member.stop()]), sleep(stopMsMax)]);
     // It ends this thread alone, which the port to the node would keep for ever.
     process.exit();
   }
+}
+
+/** For storage audits. Without an answer from etcd there is none, and the caller's wait ends. */
+async function answerKey({ id, key }: ReadCall, member: EtcdMember): Promise<void> {
+  try {
+    const range = rangeOf(singleKey(latin1FromBytes(bytesFromText(key))));
+    const [found] = (await member.client.call(rangeMethod, range)).kvs;
+    const isLeader = member.status().leader === member.header().memberId;
+    tell({ kind: "key", id, value: found && new Uint8Array(found.value), isLeader });
+  } catch (error) {
+    if (!(error instanceof EtcdError)) throw error;
+    member.client.report(error);
+  }
+}
+
+async function listening<Server extends { listen(): Promise<void> }>(
+  address: TcpAddress | undefined,
+  create: (address: TcpAddress) => Server,
+): Promise<Server | undefined> {
+  if (address === undefined) return undefined;
+  const server = create(address);
+  await listenAt(address, server);
+  return server;
+}
+
+/** Goes on until the thread ends. */
+function relayMetrics(
+  parts: { readonly member: EtcdMember; readonly replicator: Replicator },
+  before: string,
+): void {
+  const name = "pyralog_etcd_bypassing_writes_total";
+  const text =
+    replicationMetrics(parts.replicator.admin.list(emptyBytes)) +
+    `# HELP ${name} Writes to shared keys that went around the data port.\n` +
+    `# TYPE ${name} counter\n${name} ${parts.member.bypassCount}\n`;
+  if (text !== before) tell({ kind: "metrics", text });
+  systemTimers.after(metricsEveryMs, () => relayMetrics(parts, text));
 }

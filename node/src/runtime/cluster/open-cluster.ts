@@ -39,10 +39,11 @@ interface ChainSide {
 
 export async function openCluster(run: Run, side: ChainSide): Promise<void> {
   const { config, etcd } = run.setup;
-  const isEmbedded = etcd === undefined && config.cluster.listen !== undefined;
-  // An embedded cluster runs discovery in its own thread.
-  if (!isEmbedded) await discoverPeers(run, side);
-  if (!isEmbedded && etcd === undefined) return;
+  // A cluster runs discovery in its own thread.
+  if (etcd === undefined && config.cluster.listen === undefined) {
+    await discoverPeers(run, side);
+    return;
+  }
   try {
     await startThread(run, side);
   } catch (error) {
@@ -74,7 +75,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     operator: config.cluster.operator,
     log: run.logs.module("cluster"),
   };
-  const chain = setup.etcd === undefined ? openChainGateway(gateway) : undefined;
+  const chain = openChainGateway(gateway);
   const endorsement =
     chain === undefined
       ? undefined

@@ -22,7 +22,7 @@ import type { ClusterOrder } from "./thread-messages.ts";
 
 interface Parts {
   readonly order: ClusterOrder;
-  readonly member: ClusterMember;
+  readonly member: Pick<ClusterMember, "machine" | "follow" | "heightDecided">;
   readonly crypto: Crypto;
   readonly log: Log;
   readonly tell: (asked: ChainRequest) => void;

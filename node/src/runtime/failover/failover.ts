@@ -4,18 +4,21 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { hexFromBytes } from "@pyralog/chain/base";
+import { createEtcdClient } from "#cluster/external-etcd";
 import {
   CommandError,
   failoverAddress,
   failoverConflict,
   failoverPath,
   loadFailover,
+  loadSignAccess,
   textFromPeerAddress,
   textFromTcpAddress,
   type NodeSetup,
   type SignerStatus,
 } from "#config";
 import {
+  EtcdSignRecord,
   groupPath,
   SignGroup,
   signGroupLimits,
@@ -50,6 +53,14 @@ export async function openFailover(parts: FailoverParts): Promise<RunningFailove
   }
   const conflict = failoverConflict(config, settings);
   if (conflict !== undefined) throw refusal(`${failoverPath(config.paths.home)}: ${conflict}`);
+  if (setup.etcd !== undefined) {
+    const access = loadSignAccess(config, setup.etcd);
+    const log = parts.logs.module("cluster");
+    const client = createEtcdClient({ ...ports, access, log }, "the sign record");
+    const prefix = `${access.prefix}${hexFromBytes(validatorKey.address).toUpperCase()}/`;
+    const group = new EtcdSignRecord({ ...ports, client, prefix, node: nodeKey.peerId, failed });
+    return new RunningFailover(parts, { group, wire: undefined });
+  }
   const { peerListen, members } = config.cluster;
   const wire = await createLibp2pWire({
     secretKey: nodeKey.secretKey,
@@ -67,13 +78,16 @@ export async function openFailover(parts: FailoverParts): Promise<RunningFailove
 }
 
 export class RunningFailover {
-  readonly group: SignGroup;
+  readonly group: SignGroup | EtcdSignRecord;
   readonly #parts: FailoverParts;
-  readonly #wire: Wire;
+  readonly #wire: Wire | undefined;
   #cluster: ClusterView | undefined;
   #stopControl: (() => Promise<void>) | undefined;
 
-  constructor(parts: FailoverParts, opened: { readonly group: SignGroup; readonly wire: Wire }) {
+  constructor(
+    parts: FailoverParts,
+    opened: { readonly group: SignGroup | EtcdSignRecord; readonly wire: Wire | undefined },
+  ) {
     this.#parts = parts;
     this.group = opened.group;
     this.#wire = opened.wire;
@@ -107,7 +121,7 @@ export class RunningFailover {
     }
     await this.#stopControl?.();
     await group.close();
-    await this.#wire.stop();
+    await this.#wire?.stop();
   }
 
   async #join(node: Node): Promise<void> {
@@ -158,6 +172,13 @@ export class RunningFailover {
     if (this.#leader() !== undefined) {
       const { floor, next } = heights;
       return next < floor ? `signing resumes at height ${floor}; the next is ${next}` : undefined;
+    }
+    if (this.group instanceof EtcdSignRecord) {
+      return (
+        "etcd does not answer, refuses this node or has no sign record; see the log. If the " +
+        "record is lost, stop all members and run " +
+        "`pyralogd validator resume --height HEIGHT --confirm-stopped` on one"
+      );
     }
     const why =
       this.group.members.length === 0

@@ -12,7 +12,8 @@ export interface ClusterFederation {
   stop(): Promise<void>;
 }
 
-type Options = Omit<DiscoveryOptions, "addedSeeds"> & { readonly member: ClusterMember };
+type Member = Pick<ClusterMember, "machine" | "status" | "header" | "propose">;
+type Options = Omit<DiscoveryOptions, "addedSeeds"> & { readonly member: Member };
 
 const retryMs = 100;
 const off =
@@ -57,7 +58,7 @@ function join(
 }
 
 /** The leader proposes a key until the log has one. */
-async function identityOf(member: ClusterMember): Promise<Uint8Array> {
+async function identityOf(member: Member): Promise<Uint8Array> {
   for (;;) {
     const { secretKey } = member.machine.identity;
     if (secretKey !== undefined) return secretKey;

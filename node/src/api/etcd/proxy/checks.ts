@@ -1,0 +1,153 @@
+/** What the data port does with a call before, or instead of, passing it to etcd. */
+import { defined, latin1FromBytes } from "@pyralog/chain/base";
+import {
+  bytes as bytesField,
+  CodecError,
+  etcd,
+  message as messageOf,
+  type Message,
+} from "@pyralog/chain/codec";
+import { GrpcError } from "@pyralog/grpc";
+import type { Caller } from "#api/grpc";
+import { overlaps, type EtcdMember, type Write, type Written } from "#cluster/external-etcd";
+import { writtenRanges } from "#cluster/machine";
+import {
+  checkDeleteRangeRequest,
+  checkPutRequest,
+  checkTxnRequest,
+  ClusterError,
+  isReadOnly,
+} from "#cluster/mvcc";
+import { rangeOfPrefix } from "#cluster/replicas";
+import type { Replicator } from "#federation/replication";
+import { refuse } from "../cluster-handler.ts";
+import { forwardWrite } from "./forward-write.ts";
+import type { Upstream } from "./upstream.ts";
+
+export interface CheckParts {
+  readonly member: EtcdMember;
+  readonly replicator: Replicator;
+  readonly upstream: Upstream;
+}
+
+/** Resolves with the response, or with undefined if the call is to go on. */
+export type Check = (request: Uint8Array, caller: Caller) => Promise<Uint8Array | void>;
+
+/** After these the write has had no effect, and the home of its keys has changed. */
+const rerouted: ReadonlySet<string> = new Set(["NOT_LEADER", "REPLICA_NOT_HOME", "REPLICA_MOVING"]);
+
+/** The first field of both a lock request and a campaign. */
+const nameWire = messageOf("pyralog.cluster.RecipeName", { name: bytesField(1) });
+
+/** By path. */
+export function checksOf(parts: CheckParts): Readonly<Record<string, Check>> {
+  return { ...keyValueChecks(parts), ...recipeChecks(parts), ...ownChecks(parts) };
+}
+
+function keyValueChecks(parts: CheckParts): Readonly<Record<string, Check>> {
+  const { member } = parts;
+  return {
+    "/etcdserverpb.KV/Range": async (bytes) => {
+      const range = decoded(etcd.rangeRequestWire, bytes);
+      if (!range.serializable) await member.readBarrier({ range });
+    },
+    "/etcdserverpb.KV/Put": async (bytes, caller) => {
+      const put = decoded(etcd.putRequestWire, bytes);
+      refuse(checkPutRequest(put));
+      const done = await write({ put }, { ...parts, caller });
+      return done && encoded(etcd.putResponseWire, [done, done.response.responsePut]);
+    },
+    "/etcdserverpb.KV/DeleteRange": async (bytes, caller) => {
+      const deleteRange = decoded(etcd.deleteRangeRequestWire, bytes);
+      refuse(checkDeleteRangeRequest(deleteRange));
+      const done = await write({ deleteRange }, { ...parts, caller });
+      const wire = etcd.deleteRangeResponseWire;
+      return done && encoded(wire, [done, done.response.responseDeleteRange]);
+    },
+    "/etcdserverpb.KV/Txn": async (bytes, caller) => {
+      const txn = decoded(etcd.txnRequestWire, bytes);
+      // etcd applies its own limit on operations.
+      refuse(checkTxnRequest(txn, Number.MAX_SAFE_INTEGER));
+      if (isReadOnly(txn)) return member.readBarrier({ txn });
+      const done = await write({ txn }, { ...parts, caller });
+      return done && encoded(etcd.txnResponseWire, [done, done.response.responseTxn]);
+    },
+  };
+}
+
+/** Returns undefined if the request writes no shared key, so that etcd can take it as it is. */
+async function write(
+  request: Write,
+  parts: CheckParts & { readonly caller: Caller },
+): Promise<Written | undefined> {
+  const { member, upstream, caller } = parts;
+  const ranges = [...writtenRanges(request)];
+  const own = member.layout.reserved.find((one) => ranges.some((range) => overlaps(one, range)));
+  if (own !== undefined) {
+    throw new ClusterError("ENGINE_UNSUPPORTED", `writing the node's own keys in ${own.from}`);
+  }
+  await member.readBarrier(request);
+  if (!ranges.some((range) => member.isShared(range))) {
+    refuse(member.machine.across.checkFree(request));
+    return undefined;
+  }
+  await upstream.assertWrites(request, caller);
+  const attempt = (): Promise<Written> => {
+    const route = member.machine.replicas.routes.routeOf(request, "write");
+    const isLocal = route.kind === "ok" && route.value.kind === "local";
+    return isLocal ? member.writeShared(request) : forwardWrite(request, parts);
+  };
+  return attempt().catch((error: unknown) => {
+    if (error instanceof ClusterError && rerouted.has(error.code)) return attempt();
+    throw error;
+  });
+}
+
+/** etcd writes the keys of its locks and elections itself, so they cannot be shared. */
+function recipeChecks({ member }: CheckParts): Readonly<Record<string, Check>> {
+  const check: Check = async (bytes) => {
+    const name = latin1FromBytes(decoded(nameWire, bytes).name);
+    await member.readBarrier();
+    if (!member.isShared(rangeOfPrefix(`${name}/`))) return;
+    throw new ClusterError("ENGINE_UNSUPPORTED", "a lock or election under a shared prefix");
+  };
+  return { "/v3lockpb.Lock/Lock": check, "/v3electionpb.Election/Campaign": check };
+}
+
+/** The node answers these itself, to those whom etcd allows it. */
+function ownChecks({ upstream }: CheckParts): Readonly<Record<string, Check>> {
+  const update = ({ key }: { readonly key: Uint8Array }, caller: Caller): Promise<void> => {
+    const put = { ...etcd.putRequestWire.empty(), key, prevKv: true };
+    refuse(checkPutRequest(put));
+    return upstream.assertWrites({ put }, caller);
+  };
+  return {
+    "/pyralog.cluster.v1.Ids/Allocate": (_bytes, caller) => upstream.assertKnown(caller),
+    "/pyralog.cluster.v1.Discovery/List": () => Promise.resolve(),
+    "/pyralog.cluster.v1.Crdt/Increment": (bytes, caller) =>
+      update(decoded(etcd.incrementRequestWire, bytes), caller),
+    "/pyralog.cluster.v1.Crdt/ChangeSet": (bytes, caller) =>
+      update(decoded(etcd.changeSetRequestWire, bytes), caller),
+    "/pyralog.cluster.v1.Crdt/Conflicts": (bytes, caller) => {
+      const { prefix } = decoded(etcd.conflictsRequestWire, bytes);
+      return upstream.assertReads(rangeOfPrefix(latin1FromBytes(prefix)), caller);
+    },
+  };
+}
+
+function encoded<Response>(
+  wire: Message<Response>,
+  [{ header }, response]: readonly [Written, Response | undefined],
+): Uint8Array {
+  return wire.encode({ ...defined(response, "a response is of its request's kind"), header });
+}
+
+function decoded<Request>(wire: Message<Request>, bytes: Uint8Array): Request {
+  try {
+    return wire.decode(bytes);
+  } catch (error) {
+    if (!(error instanceof CodecError)) throw error;
+    const message = `grpc: error unmarshalling request: ${error.message}`;
+    throw new GrpcError({ code: "MESSAGE_INVALID", message });
+  }
+}

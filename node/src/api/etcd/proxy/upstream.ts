@@ -1,0 +1,160 @@
+/** Passes calls to the external etcd as their caller, whom etcd alone authenticates. */
+import { emptyBytes } from "@pyralog/chain/base";
+import { etcd, type Message } from "@pyralog/chain/codec";
+import { GrpcError, statusCode, type GrpcMethod } from "@pyralog/grpc";
+import type { Caller, GrpcCall, Method } from "#api/grpc";
+import {
+  chunksOf,
+  deleteOf,
+  dryRunOf,
+  operationOf,
+  rangeMethod,
+  rangeOf,
+  singleKey,
+  txnMethod,
+  type EtcdMember,
+  type Write,
+} from "#cluster/external-etcd";
+import { writtenRanges } from "#cluster/machine";
+import { ClusterError, endless, requestLimits, type KeyRange } from "#cluster/mvcc";
+import { comparesOf, operationsOf, rangeOfPrefix } from "#cluster/replicas";
+
+const forwardedHeaders = ["token", "authorization", "hasleader", "client-api-version"];
+
+/** Messages are passed on as they are, with fields that this node does not know. */
+const opaque: Message<Uint8Array> = {
+  name: "opaque",
+  fields: {},
+  empty: () => emptyBytes,
+  encode: (bytes) => bytes,
+  decode: (bytes) => bytes,
+  write: () => unreachable(),
+  read: () => unreachable(),
+};
+
+function unreachable(): never {
+  throw new TypeError("an opaque message is never a field of another");
+}
+
+const roleList = {
+  path: "/etcdserverpb.Auth/RoleList",
+  request: etcd.authRoleListRequestWire,
+  response: etcd.authRoleListResponseWire,
+};
+
+export class Upstream {
+  readonly #member: EtcdMember;
+
+  constructor(member: EtcdMember) {
+    this.#member = member;
+  }
+
+  /** The same method, answered by etcd. */
+  relayed(path: string, method: Method): Method {
+    const answerBytesMax = requestLimits.responseBytesMax;
+    const raw = { path, request: opaque, response: opaque, answerBytesMax };
+    if (method.kind === "unary") {
+      const answer = (request: Uint8Array, caller: Caller): Promise<Uint8Array> =>
+        this.#call(raw, { request, caller });
+      return { kind: "unary", wires: method.wires, answer };
+    }
+    const serve = async (call: GrpcCall): Promise<void> => {
+      const responses = this.#relay(raw, { requests: requestsOf(call), caller: call });
+      for await (const response of responses) await call.send(response);
+    };
+    return { kind: "stream", wires: method.wires, serve };
+  }
+
+  /** etcd lists its roles only for a user with the role `root`, or if authentication is off. */
+  async assertAdministrator(caller: Caller): Promise<void> {
+    await this.#call(roleList, { request: {}, caller });
+  }
+
+  async assertKnown(caller: Caller): Promise<void> {
+    await this.assertReads(singleKey(this.#member.layout.head), caller).catch(unlessDenied);
+  }
+
+  async assertReads(range: KeyRange, caller: Caller): Promise<void> {
+    const request = rangeOf(range, { serializable: true, keysOnly: true, limit: 1n });
+    await this.#call(rangeMethod, { request, caller });
+  }
+
+  /**
+   * The node makes this write as its own user. The caller must be able to read what it reads, and
+   * to write its keys, either under the `writers/` prefix or directly.
+   */
+  async assertWrites(write: Write, caller: Caller): Promise<void> {
+    const { head, writers } = this.#member.layout;
+    // Without a token any read succeeds only if authentication is off, and needs no Raft round.
+    if (!hasToken(caller)) return this.assertReads(singleKey(head), caller);
+    const written = [...writtenRanges(write)];
+    const mapped = written.map((range) => {
+      if (!this.#member.isShared(range)) return range;
+      const to = range.to === endless ? rangeOfPrefix(writers).to : writers + range.to;
+      return { from: writers + range.from, to };
+    });
+    const check = async (ranges: readonly KeyRange[]): Promise<void> => {
+      const operations = [...readsOf(write), ...ranges.map((range) => deleteOf(range))];
+      for (const chunk of chunksOf(operations, this.#member.layout.operationsMax)) {
+        await this.#call(txnMethod, { request: dryRunOf(chunk), caller });
+      }
+    };
+    return check(mapped).catch((error: unknown) => {
+      unlessDenied(error);
+      return check(written);
+    });
+  }
+
+  async #call<Request, Response>(
+    method: GrpcMethod<Request, Response>,
+    { request, caller }: { readonly request: Request; readonly caller: Caller },
+  ): Promise<Response> {
+    let answer: Response | undefined;
+    for await (const one of this.#relay(method, { requests: [request], caller })) answer ??= one;
+    if (answer !== undefined) return answer;
+    throw new GrpcError({ code: "MESSAGE_INVALID", message: "etcd's answer is empty" });
+  }
+
+  async *#relay<Request, Response>(
+    method: GrpcMethod<Request, Response>,
+    call: { readonly requests: AsyncIterable<Request> | Request[]; readonly caller: Caller },
+  ): AsyncGenerator<Response> {
+    const { requests, caller } = call;
+    const metadata: Record<string, string> = {};
+    for (const name of forwardedHeaders) {
+      const value = caller.header(name);
+      if (value !== undefined) metadata[name] = value;
+    }
+    try {
+      yield* this.#member.client.relay(method, { requests, metadata, signal: caller.signal });
+    } catch (error) {
+      const isInvalid = error instanceof GrpcError && error.status === statusCode.unauthenticated;
+      throw isInvalid && !hasToken(caller) ? new ClusterError("USER_EMPTY") : error;
+    }
+  }
+}
+
+function hasToken(caller: Caller): boolean {
+  return (caller.header("token") ?? caller.header("authorization")) !== undefined;
+}
+
+function unlessDenied(error: unknown): void {
+  if (!(error instanceof GrpcError) || error.status !== statusCode.permissionDenied) throw error;
+}
+
+async function* requestsOf(call: GrpcCall): AsyncGenerator<Uint8Array> {
+  for (let request; (request = await call.receive()) !== undefined;) yield request;
+}
+
+/** A read of each range whose contents the write's conditions or its response reveal. */
+function readsOf({ put, deleteRange, txn }: Write): readonly etcd.RequestOp[] {
+  const own = operationOf({ requestPut: put, requestDeleteRange: deleteRange });
+  const revealed = [own, ...operationsOf(txn)].flatMap((operation) => {
+    const { requestRange, requestPut, requestDeleteRange } = operation;
+    if (requestPut?.prevKv === true) return [{ key: requestPut.key, rangeEnd: emptyBytes }];
+    return (requestDeleteRange?.prevKv === true ? requestDeleteRange : requestRange) ?? [];
+  });
+  return [...comparesOf(txn), ...revealed].map(({ key, rangeEnd }) =>
+    operationOf({ requestRange: { ...etcd.rangeRequestWire.empty(), key, rangeEnd } }),
+  );
+}
