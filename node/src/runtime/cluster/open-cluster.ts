@@ -11,7 +11,7 @@ import { startDiscovery } from "../federation/start-discovery.ts";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { MetricsRegistry } from "../metrics/metrics.ts";
 import { openChainGateway } from "../open-chain-gateway.ts";
-import { ClusterReader } from "../storage/cluster-reader.ts";
+import type { ClusterReader } from "../storage/cluster-reader.ts";
 import { answerAudits } from "../storage/open-storage.ts";
 import type { ClusterSource } from "./describe-cluster.ts";
 import { startCluster } from "./start-cluster.ts";
@@ -23,6 +23,7 @@ interface Run {
   readonly logOptions: LogOptions;
   readonly metrics: MetricsRegistry;
   readonly links: LinkControl;
+  readonly reader: ClusterReader;
   /** Closed from the front. */
   readonly closing: (() => Promise<void>)[];
   readonly failed: (error: unknown) => void;
@@ -58,7 +59,7 @@ export async function openCluster(run: Run, side: ChainSide): Promise<void> {
 }
 
 async function startThread(run: Run, side: ChainSide): Promise<void> {
-  const { setup, links, failed } = run;
+  const { setup, links, reader, failed } = run;
   const {
     config,
     nodeKey,
@@ -80,7 +81,6 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     chain === undefined
       ? undefined
       : endorseNode(side.crypto, { agentSecret: chain.agentSecret, chainId, node: nodeKey.peerId });
-  const reader = new ClusterReader();
   const cluster = await startCluster({
     setup,
     federation: federationOrderOf(config, { chainId, endorsement }),
