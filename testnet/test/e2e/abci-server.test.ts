@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import type { DeepPartial } from "cosmjs-types/helpers";
-import { Request, Response } from "cosmjs-types/tendermint/abci/types";
+import { Request, Response, type Snapshot } from "cosmjs-types/tendermint/abci/types";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, concatBytes, emptyBytes, hexFromBytes } from "@pyralog/chain/base";
 import { createAbciServer } from "@pyralog/node/api/abci";
@@ -69,6 +69,23 @@ async function ask(socket: Socket, ...requests: readonly Asked[]): Promise<reado
     }
   }
   return responses;
+}
+
+/** The first request finds none, and has one taken. */
+async function snapshotOf(socket: Socket): Promise<Snapshot> {
+  for (;;) {
+    const [listed] = await ask(socket, { listSnapshots: {} });
+    const snapshot = listed?.listSnapshots?.snapshots[0];
+    if (snapshot !== undefined) return snapshot;
+  }
+}
+
+/** Of the kit's chain with one payment in its first block. */
+function appHashAt(height: bigint): Uint8Array {
+  const chain = new Chain();
+  chain.block(chain.send());
+  while (chain.height < height) chain.block();
+  return chain.state.latest().root;
 }
 
 async function aServer(): Promise<{ dial(): Promise<Socket>; stop(): Promise<void> }> {
@@ -176,6 +193,32 @@ describe("the ABCI server", () => {
     assert.equal(chunk?.loadSnapshotChunk?.chunk.length, 0);
     assert.deepEqual([offer?.offerSnapshot?.result, junk?.offerSnapshot?.result], [4, 5]);
     assert.equal(unasked?.applySnapshotChunk?.result, 2);
+  });
+
+  it("restores another node from its snapshot, and names the sender of a false chunk", async () => {
+    await ask(socket, { initChain }, finalize(1n, [new Chain().send()]), { commit: {} });
+    for (const height of [2n, 3n, 4n]) await ask(socket, finalize(height), { commit: {} });
+    const snapshot = await snapshotOf(socket);
+    const other = await aServer();
+    try {
+      const joiner = await other.dial();
+      const [expected] = await ask(socket, { info: {} });
+      const appHash = appHashAt(snapshot.height);
+      await ask(joiner, { offerSnapshot: { snapshot, appHash } });
+      const lie = { index: 0, chunk: bytesFromText("false"), sender: "peer" };
+      const [retry] = await ask(joiner, { applySnapshotChunk: lie });
+      assert.deepEqual(retry?.applySnapshotChunk?.rejectSenders, ["peer"]);
+      for (let index = 0; index < snapshot.chunks; index++) {
+        const [loaded] = await ask(socket, { loadSnapshotChunk: { ...snapshot, chunk: index } });
+        await ask(joiner, { applySnapshotChunk: { index, ...loaded?.loadSnapshotChunk } });
+      }
+      for (let height = snapshot.height + 1n; height <= 4n; height++) {
+        await ask(joiner, finalize(height), { commit: {} });
+      }
+      assert.deepEqual(await ask(joiner, { info: {} }), [expected]);
+    } finally {
+      await other.stop();
+    }
   });
 
   it("never replaces a state that blocks have made with a snapshot", async () => {

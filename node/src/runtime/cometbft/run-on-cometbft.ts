@@ -116,6 +116,8 @@ async function serveAbci(
   });
   await server.start();
   closing.unshift(() => server.stop());
+  const setUp = "`pyralogd cometbft configure` writes its home, and prints how to start it";
+  log.write("info", "waiting for CometBFT", { hint: setUp });
   if (!isLoopback(chain.abciListen)) {
     log.write("warn", "whoever reaches chain.abci_laddr controls this node's state: firewall it");
   }
