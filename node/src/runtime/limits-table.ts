@@ -9,7 +9,7 @@ import { executionLimits } from "@pyralog/chain/execution";
 import { createGossipLimits } from "@pyralog/chain/gossip";
 import { createMempoolLimits, type MempoolLimits } from "@pyralog/chain/mempool";
 import { snapshotLimits } from "@pyralog/chain/merkle";
-import { blockBytesCarried } from "@pyralog/chain/modules";
+import { blockBytesCarried, storageLimits as dealLimits } from "@pyralog/chain/modules";
 import { stateSyncLimits } from "@pyralog/chain/state-sync";
 import { createSyncLimits } from "@pyralog/chain/sync";
 import {
@@ -63,6 +63,7 @@ const defaults = {
   "chain/mempool": createMempoolLimits(),
   "chain/evidence": { ...evidenceLimits, relay: createRelayLimits() },
   "chain/execution": executionLimits,
+  "chain/storage": dealLimits,
   genesis: consensusParamsDefault,
   "node/ports": { messageBytesMax },
   "node/io": wireLimitsDefault,
