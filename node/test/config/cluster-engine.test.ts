@@ -2,7 +2,15 @@ import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { checkConfig, checkNode, type Mistake } from "#config";
+import {
+  checkConfig,
+  checkNode,
+  failoverConflict,
+  failoverDefault,
+  loadSignAccess,
+  type Config,
+  type Mistake,
+} from "#config";
 import {
   authority,
   clientCertificate,
@@ -47,6 +55,38 @@ describe("the engine that keeps a cluster's data", () => {
     const { config } = checkConfig({ home: made.home });
     assert.equal(config.cluster.engine, "embedded");
     assert.deepEqual(mistakes(), []);
+  });
+
+  it("has a proxy port only with an etcd", () => {
+    write({ proxy_laddr: "tcp://127.0.0.1:2389" });
+    assert.equal(only().key, "cluster.proxy_laddr");
+    write({ engine: "etcd", endpoints: [endpoint], proxy_laddr: "tcp://127.0.0.1:2389" });
+    assert.deepEqual(mistakes(), []);
+  });
+
+  function configWith(settings: Readonly<Record<string, string>>): Config {
+    write({ engine: "etcd", endpoints: [endpoint], ...settings });
+    return checkConfig({ home: made.home }).config;
+  }
+
+  it("gives the sign record a user and a prefix of its own", () => {
+    const cases: readonly (readonly [Record<string, string>, RegExp])[] = [
+      [{}, /^$/],
+      [{ etcd_sign_prefix: "/pyralog/sign/" }, /prefix of its own/],
+      [{ etcd_user: "node" }, /user of its own/],
+      [{ etcd_user: "node", etcd_sign_user: "node" }, /user of its own/],
+      [{ etcd_user: "node", etcd_sign_user: "sign" }, /^$/],
+    ];
+    for (const [settings, conflict] of cases) {
+      assert.match(failoverConflict(configWith(settings), failoverDefault) ?? "", conflict);
+    }
+    const tls = { ca: undefined, cert: undefined, key: undefined };
+    const data = { endpoints: [endpoint], prefix: "/pyralog/", tls, user: undefined };
+    const named = { etcd_sign_user: "sign" };
+    assert.throws(() => loadSignAccess(configWith(named), data), /holds no password/);
+    const config = configWith({ ...named, etcd_sign_password_file: file("s", "\uFEFFword\r\n") });
+    const user = { name: "sign", password: "word" };
+    assert.deepEqual(loadSignAccess(config, data), { ...data, prefix: "/pyralog-sign/", user });
   });
 
   it("can be an etcd, from the file or the environment", () => {

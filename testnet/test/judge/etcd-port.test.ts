@@ -1,6 +1,6 @@
 /** The data port of a real etcd and its replication with an embedded cluster, both in process. */
 import assert from "node:assert/strict";
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
@@ -21,6 +21,9 @@ import {
 import { Replicator } from "@pyralog/node/federation/replication";
 import { openDisk, systemClock, systemEntropy, systemTimers } from "@pyralog/node/io";
 import { MemoryClusterNetwork } from "../../src/simulator/ports/index.ts";
+import * as pem from "../e2e/tls-certificates.ts";
+import { startOriginal } from "./etcd/side.ts";
+import { findEtcd } from "#processes";
 import { LoneCluster } from "../kit/lone-cluster.ts";
 import {
   AnEtcd,
@@ -33,6 +36,8 @@ import {
 } from "./etcd-engine/an-etcd.ts";
 
 const { activeActive, activePassive } = etcd.replicaMode;
+/** The certificate of the user mia. */
+const own = { ca: pem.authority, cert: pem.clientCertificate, key: pem.clientKey };
 const txnOf = (success: readonly etcd.RequestOp[]) => ({ compare: [], success, failure: [] });
 
 const pairsOf = (kvs: readonly etcd.KeyValue[]): string =>
@@ -55,15 +60,17 @@ describe(`the data port of an etcd${missing}`, function () {
   let peer: Replicator;
   let node: Awaited<ReturnType<typeof aNode>>;
 
-  async function aNode() {
+  async function aNode(secured?: { readonly endpoints: string[]; readonly tls: typeof own }) {
     const tls = { ca: undefined, cert: undefined, key: undefined };
-    const access = { endpoints: server.urls, prefix: "/own/", tls, user: undefined };
+    const access = { endpoints: server.urls, prefix: "/own/", tls, user: undefined, ...secured };
     const entered = { id: "n", name: "n", address: "" };
     const { client, ids } = await openExternal({ ...world, access, node: entered });
     const settings = { ...access, signPrefix: "/sign/", txnOpsMax: 16, requestBytesMax: 131_072 };
-    const disk = await openDisk(folder);
+    const disk = await openDisk(join(folder, secured ? "secured" : "plain"));
     const member = await openEtcdMember({ ...world, client, settings, disk, node: "n" });
-    const joined = network.join({ id: "id-etcd", name: "etcd" });
+    const joined = network.join(
+      secured ? { id: "id-s", name: "s" } : { id: "id-etcd", name: "etcd" },
+    );
     const replicator = new Replicator({ ...world, member, network: Promise.resolve(joined) });
     const port = createProxyServer({
       ...world,
@@ -192,5 +199,43 @@ describe(`the data port of an etcd${missing}`, function () {
   it("refuses the mode remote, and a prefix over its own keys", async () => {
     await assert.rejects(add("/far/", etcd.replicaMode.remote), { code: "ENGINE_UNSUPPORTED" });
     await assert.rejects(add("/o", activeActive), /the node's own keys/);
+  });
+
+  function aFile(name: string, text: string): string {
+    writeFileSync(join(folder, name), text);
+    return join(folder, name);
+  }
+
+  it("never lends a client the user of the node's certificate", async () => {
+    const original = await startOriginal(findEtcd()?.etcd ?? "", {
+      "cert-file": aFile("server.pem", pem.serverCertificate),
+      "key-file": aFile("server.key", pem.serverKey),
+      "trusted-ca-file": aFile("ca.pem", own.ca),
+      "client-cert-auth": "true",
+      "bcrypt-cost": "4",
+    });
+    const endpoint = `https://${original.endpoint}`;
+    const secured = await aNode({ endpoints: [endpoint], tls: own });
+    const through = (words: string) => etcdctl(secured.url, words);
+    try {
+      const grant = {
+        account: new Uint8Array(20),
+        prefix: bytesFromText("/s/"),
+        isReadOnly: false,
+      };
+      await secured.member.propose({ changeGrant: { grant, isRevoked: false } });
+      const setUp = ["root", "mia"].flatMap((name) => [
+        `user add ${name}:secret`,
+        `user grant-role ${name} root`,
+      ]);
+      for (const words of ["put /s/a 1", ...setUp, "auth enable"]) await succeeds(through(words));
+      for (const words of ["get /s/a", "put /s/a 2", "put /plain 2"]) {
+        await fails(through(words), /user name is empty/);
+      }
+      await succeeds(through("--user=root:secret put /s/a 3"));
+    } finally {
+      await secured.stop();
+      await original.stop();
+    }
   });
 });
