@@ -34,7 +34,7 @@ import { publicKeyBytes, signatureBytes, starkKeyHashOf } from "./stark-signatur
 import { deriveUpdates, type Derived } from "./stark-statement.ts";
 import { credited, debited } from "./transition.ts";
 
-export interface StarkClaim {
+interface StarkClaim {
   readonly domain: bigint;
   readonly oldRoot: bigint;
   readonly newRoot: bigint;

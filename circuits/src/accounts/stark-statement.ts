@@ -12,7 +12,7 @@ import type { Operation } from "./operation.ts";
 import { tagOf, type AccountHeader } from "./stark-leaf.ts";
 import { costOf, creditedHeader, debitedHeader } from "./transition.ts";
 
-export interface OwnedUpdate extends TreeUpdate {
+interface OwnedUpdate extends TreeUpdate {
   readonly owner: Uint8Array;
 }
 

@@ -26,7 +26,7 @@ type Terms = Action & { readonly nonce?: bigint; readonly fee?: bigint; readonly
 
 export const [ann, ben, cat] = [aStarkUser(0), aStarkUser(1), aStarkUser(2)];
 
-export function aStarkUser(seed: number): StarkUser {
+function aStarkUser(seed: number): StarkUser {
   const keys = starkKeysFromSecret(new Uint8Array(32).fill(seed));
   return { owner: new Uint8Array(20).fill(seed), keys };
 }
