@@ -11,7 +11,7 @@ export const storageLimits = Object.freeze({
   /** Room for a sign record with the largest vote extension. */
   signCopyBytes: 2 * 1024 * 1024,
   /** Operations that the index prepares before it gives the event loop back. */
-  writesPerTurn: 2_000,
+  writesPerTurn: 500,
 });
 
 assert(

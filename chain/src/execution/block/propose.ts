@@ -29,10 +29,12 @@ interface Offer {
  */
 export function* selectTransactions(txs: readonly HashedTx[], block: Offer): Work<Selection> {
   let selection = yield* select(txs, { ...block, isCareful: false });
+  yield undefined;
   if (!isSound(selection.run)) {
     // One of them breaks an invariant: find out which, at the price of checking after each.
     selection = yield* select(txs, { ...block, isCareful: true });
   }
+  yield undefined;
   yield* selection.run.end();
   return selection;
 }
@@ -97,7 +99,9 @@ export function* acceptsTransactions(txs: readonly HashedTx[], run: BlockRun): W
     if ((yield* tryDeliver(run, { tx, isCareful: false })).fate !== "taken") return false;
   }
   run.requireVerdicts();
+  yield undefined;
   if (!isSound(run)) return false;
+  yield undefined;
   yield* run.end();
   return true;
 }

@@ -10,10 +10,23 @@ import type { Engine } from "./load-engine.ts";
 /** Entries read before the event loop has a turn. */
 const scanPage = 500;
 /** Writes handed over before the event loop has a turn; a large value counts for several. */
-const writesPerTurn = 2_000;
+const writesPerTurn = 500;
 const bytesPerWrite = 2_048;
 
 const bufferBytesDefault = 16 * 1024 * 1024;
+
+/**
+ * V8 keeps arrays of up to 64 bytes on its heap, and moves each to memory of its own when native
+ * code asks for its address. The engine copies a value at once, so these go through one buffer.
+ */
+const shortValue = new ArrayBuffer(64);
+const shortValues = Array.from({ length: 65 }, (_, length) => new Uint8Array(shortValue, 0, length));
+
+function outsideHeap(value: Uint8Array): Uint8Array {
+  const copy = shortValues[value.length];
+  copy?.set(value);
+  return copy ?? value;
+}
 
 interface Entry {
   readonly key: Uint8Array;
@@ -149,7 +162,7 @@ export class RocksTable implements Table {
     let left = writesPerTurn;
     for (const { key, value } of batch) {
       if (value === undefined) transaction.removeSync(key);
-      else transaction.putSync(key, value);
+      else transaction.putSync(key, outsideHeap(value));
       left -= 1 + Math.floor((value?.length ?? 0) / bytesPerWrite);
       if (left > 0) continue;
       left = writesPerTurn;

@@ -34,6 +34,7 @@ import type { EvidenceDriver } from "./evidence-driver.ts";
 import type { CommittedBlock } from "./events.ts";
 import { driverLimits } from "./limits.ts";
 import { ProofDriver } from "./proof-driver.ts";
+import { pauseIfMany, runSliced } from "./sliced.ts";
 import type { WriteBehind } from "./write-behind.ts";
 
 type DecidedBlock = Extract<Effect, { kind: "decided" }>;
@@ -103,13 +104,15 @@ export class BlockExecutor {
 
   /** valid(v): the block may come next, and the application takes it. */
   async accepts(named: Named): Promise<boolean> {
-    const { application, log, metrics } = this.#world;
+    const { application, log, metrics, timers } = this.#world;
+    await pauseIfMany(named.block.txs, timers);
     const verdict = await this.#validate(named, "check");
     if (verdict.kind === "refused") {
       const { code, facts } = verdict.error;
       log.write("warn", "a proposed block is not valid", { code, ...facts });
       return false;
     }
+    await pauseIfMany(named.block.txs, timers);
     const request = processRequestOf(this.#state, named);
     const accepted = await this.#proofs.run(() => application.processProposal(request));
     const status = accepted ? "accepted" : "rejected";
@@ -175,12 +178,14 @@ export class BlockExecutor {
       // Rolled back and paid for like any failure, and yet a mistake of ours.
       this.#world.log.write("error", "a handler failed", { where, err: error });
     }
+    const chunks = await runSliced(stateStore.packResults(response.txResults), this.#world);
+    await pauseIfMany(block.txs, this.#world.timers);
     const state = agreed(nextChainState(this.#state, { block, blockId, response }));
     const evidence = this.#world.evidence.committed(block, {
       validators: this.#state.validators,
       params: state.consensusParams.evidence,
     });
-    const update = stateUpdateOf(state, { height: block.header.height, response });
+    const update = stateUpdateOf(state, { height: block.header.height, response, chunks });
     await stateStore.save({ ...update, evidence });
     await this.#commitApplication();
     this.#state = state;
@@ -226,9 +231,13 @@ function agreed<Value>(verdict: Result<Value, Error>): Value {
 /** What the state store writes after a height: the sets and parameters that became known. */
 function stateUpdateOf(
   state: ChainState,
-  finalized: { readonly height: Height; readonly response: FinalizeBlockResponse },
+  finalized: {
+    readonly height: Height;
+    readonly response: FinalizeBlockResponse;
+    readonly chunks: readonly Uint8Array[];
+  },
 ): Parameters<StateStore["save"]>[0] {
-  const { height, response } = finalized;
+  const { height, response, chunks } = finalized;
   return {
     state: encodeChainState(state),
     validators: [
@@ -245,6 +254,6 @@ function stateUpdateOf(
         changed: state.lastHeightParamsChanged,
       },
     ],
-    results: { height, value: response },
+    results: { height, value: response, chunks },
   };
 }

@@ -26,7 +26,9 @@ export const driverLimits = Object.freeze({
   /** A larger block's syncs cost little beside its execution. */
   deferredTxsMax: 100,
   /** How long one kind of work may hold the event loop before it gives others a turn. */
-  sliceMs: 5,
+  sliceMs: 2,
+  /** The event loop has a turn between the steps of work on a block with more transactions. */
+  txsInOneTurnMax: 256,
 });
 
 assert(

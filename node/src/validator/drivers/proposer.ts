@@ -14,7 +14,7 @@ import type { Clock, Timers } from "#ports";
 import type { BlockExecutor } from "./block-executor.ts";
 import type { EvidenceDriver } from "./evidence-driver.ts";
 import type { MempoolDriver } from "./mempool-driver.ts";
-import { runSliced } from "./sliced.ts";
+import { pauseIfMany, runSliced } from "./sliced.ts";
 
 type BuildBlock = Extract<Effect, { kind: "build-block" }>;
 
@@ -56,6 +56,7 @@ export class Proposer {
     const contents = { evidence, lastCommit, proposerAddress: this.#address };
     const empty = makeBlock(state, { ...contents, txs: [] });
     const reaped = this.#mempool.pool.reap(Number(txBytesMax));
+    await pauseIfMany(reaped, this.#world.timers);
     const work = this.#application.prepareProposal({
       txs: reaped,
       txBytesMax,
@@ -69,6 +70,7 @@ export class Proposer {
     const { txs, poisonous } = await runSliced(work, this.#world);
     if (poisonous.length > 0) this.#mempool.pool.remove(poisonous);
     const block = txs.length === 0 ? empty : makeBlock(state, { ...contents, txs });
+    await pauseIfMany(txs, this.#world.timers);
     const { blockId, parts } = blockIdOf(block);
     return { kind: "block-built", height, round, block, blockId, parts };
   }

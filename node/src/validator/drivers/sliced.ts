@@ -2,7 +2,7 @@ import type { Work } from "@pyralog/chain/base";
 import type { Clock, Timers } from "#ports";
 import { driverLimits } from "./limits.ts";
 
-const { sliceMs } = driverLimits;
+const { sliceMs, txsInOneTurnMax } = driverLimits;
 
 /** Runs long work to its end and gives the event loop back between slices. */
 export async function runSliced<Value>(
@@ -18,4 +18,9 @@ export async function runSliced<Value>(
     await world.timers.pause();
     started = world.clock.monotonicMs();
   }
+}
+
+/** Between two steps that each go over all transactions of a block without a pause. */
+export async function pauseIfMany(txs: readonly Uint8Array[], timers: Timers): Promise<void> {
+  if (txs.length > txsInOneTurnMax) await timers.pause();
 }

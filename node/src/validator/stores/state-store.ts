@@ -3,7 +3,7 @@
  * clients, evidence and queries ask for. Validators and parameters are written whole where they
  * changed, and as a pointer to that height elsewhere, as CometBFT does.
  */
-import { assert, bytesFromText, concatBytes, equalBytes } from "@pyralog/chain/base";
+import { assert, bytesFromText, concatBytes, equalBytes, finish, type Work } from "@pyralog/chain/base";
 import {
   createHeight,
   decodeBlockResults,
@@ -40,13 +40,20 @@ interface AtHeight<Value> {
   readonly changed: Height;
 }
 
+interface HeightResults {
+  readonly height: Height;
+  readonly value: BlockResults;
+  /** What `packResults` made of its transactions' results; without it they are packed at once. */
+  readonly chunks?: readonly Uint8Array[];
+}
+
 export interface StateUpdate {
   /** The whole chain state, as its owner encodes it. */
   readonly state: Uint8Array;
   readonly validators: readonly AtHeight<ValidatorSet>[];
   readonly params: readonly AtHeight<ConsensusParams>[];
   /** What FinalizeBlock answered; none at genesis. */
-  readonly results?: { readonly height: Height; readonly value: BlockResults };
+  readonly results?: HeightResults;
   /** What the evidence pool changed with this height, opaque here; no value deletes. */
   readonly evidence?: readonly TableWrite[];
 }
@@ -116,10 +123,7 @@ export class StateStore {
       const key = numberKey("params", params.height);
       batch.push(records.put(key, pointed(params, encodeConsensusParams)));
     }
-    if (update.results !== undefined) {
-      const { height, value } = update.results;
-      batch.push(...this.#resultWrites(height, value));
-    }
+    if (update.results !== undefined) batch.push(...this.#resultWrites(update.results));
     for (const { key, value } of update.evidence ?? []) {
       const whole = bytesKey(evidenceKind, key);
       batch.push(value === undefined ? records.erase(whole) : records.put(whole, value));
@@ -205,14 +209,21 @@ export class StateStore {
     return stored?.subarray(countBytes);
   }
 
-  #resultWrites(height: Height, results: BlockResults): readonly TableWrite[] {
+  /** @yields a pause */
+  *packResults(txResults: readonly TxResult[]): Work<readonly Uint8Array[]> {
+    const chunks: Uint8Array[] = [];
+    for (let start = 0; start < txResults.length; start += txsPerChunk) {
+      if (start > 0) yield undefined;
+      chunks.push(this.#packer.pack(txResults.slice(start, start + txsPerChunk)));
+    }
+    return chunks;
+  }
+
+  #resultWrites({ height, value: results, chunks: packed }: HeightResults): readonly TableWrite[] {
     const { txResults } = results;
     const rest = encodeBlockResults({ ...results, txResults: [] });
     const count = numberKey("", txResults.length);
-    const chunks: Uint8Array[] = [];
-    for (let start = 0; start < txResults.length; start += txsPerChunk) {
-      chunks.push(this.#packer.pack(txResults.slice(start, start + txsPerChunk)));
-    }
+    const chunks = packed ?? finish(this.packResults(txResults));
     this.#packed = { height, chunks };
     return [
       this.#records.put(numberKey("results", height), concatBytes([count, rest])),

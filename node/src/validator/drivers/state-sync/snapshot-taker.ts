@@ -20,7 +20,7 @@ const demandSteps = [64n, 32n, 16n, 8n, 4n, 2n, 1n];
 /** After a failure, requests cause no snapshot for so long. */
 const retryMs = 60_000;
 /** Consensus waits for the disk several times a height, and each time for one slice at most. */
-const sliceMs = driverLimits.sliceMs / 2;
+const { sliceMs } = driverLimits;
 
 export class SnapshotTaker {
   readonly #parts: Parts;

@@ -14,8 +14,8 @@ import type { Fingerprint, RecentRuns } from "./recent-runs.ts";
 import type { RunStore } from "./run-store.ts";
 import { TxRuns } from "./tx-runs.ts";
 
-/** About three milliseconds of the event loop. */
-const chunksPerTurn = 128;
+/** About a millisecond of the event loop. */
+const chunksPerTurn = 32;
 
 interface HeightRunsParts {
   readonly states: StateStore;

@@ -25,8 +25,11 @@ export type Fingerprint = Pick<Fingerprinter, "high" | "low">;
 /** The fingerprint's halves, the height less the first one, first transaction, count, places. */
 const wordsPerRun = 6;
 const runsAtFirst = 1024;
-/** More than any span has: a run's number and 28 bits of a fingerprint are one exact number. */
+/** More than any span has. */
 const runsMax = 2 ** 25;
+/** Runs are sorted by two digits of so many bits. */
+const digitBits = 14;
+const digitMask = 2 ** digitBits - 1;
 
 export class RecentRuns {
   /** No run is of a height below. */
@@ -103,14 +106,30 @@ export class RecentRuns {
 
   /** Numbers of all runs by the first 28 bits of their fingerprints, then by height. */
   sorted(): Uint32Array {
-    const keys = new Float64Array(this.#count);
-    for (let run = 0; run < this.#count; run++) {
-      keys[run] = (this.#word(run * wordsPerRun) >>> 4) * runsMax + run;
+    const runs = new Uint32Array(this.#count);
+    for (let run = 0; run < runs.length; run++) runs[run] = run;
+    return this.#sortedByDigit(this.#sortedByDigit(runs, 4), 4 + digitBits);
+  }
+
+  /** One stable pass of a radix sort: comparing would hold the event loop for 20 ms. */
+  #sortedByDigit(runs: Uint32Array, shift: number): Uint32Array {
+    const digitOf = (run: number): number => (this.#word(run * wordsPerRun) >>> shift) & digitMask;
+    const starts = new Uint32Array(digitMask + 2);
+    for (const run of runs) {
+      const after = digitOf(run) + 1;
+      starts[after] = (starts[after] ?? 0) + 1;
     }
-    keys.sort();
-    const runs = new Uint32Array(keys.length);
-    for (let at = 0; at < runs.length; at++) runs[at] = (keys[at] ?? 0) % runsMax;
-    return runs;
+    for (let digit = 1; digit < starts.length; digit++) {
+      starts[digit] = (starts[digit] ?? 0) + (starts[digit - 1] ?? 0);
+    }
+    const sorted = new Uint32Array(runs.length);
+    for (const run of runs) {
+      const digit = digitOf(run);
+      const place = starts[digit] ?? 0;
+      sorted[place] = run;
+      starts[digit] = place + 1;
+    }
+    return sorted;
   }
 
   #word(offset: number): number {
@@ -118,7 +137,7 @@ export class RecentRuns {
   }
 
   #grow(): void {
-    assert(this.#count < runsMax, "a run's number leaves room for the fingerprint's bits");
+    assert(this.#count < runsMax, "a span has a bounded number of runs");
     const grown = new Uint32Array(this.#words.length * 2);
     grown.set(this.#words);
     this.#words = grown;
