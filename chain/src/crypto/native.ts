@@ -198,10 +198,13 @@ function secp256k1From(library: NativeSecp256k1, signersRemembered: number): Sec
     signersRemembered > 0
       ? new KnownPoints((key) => library.publicKeyConvert(key, false), signersRemembered)
       : undefined;
+  // V8 would move each digest off its heap, to memory of its own, for the native call.
+  const digestCopy = new Uint8Array(new ArrayBuffer(32));
   return {
     accepts({ publicKey, digest, signature }) {
+      digestCopy.set(digest);
       try {
-        return library.ecdsaVerify(signature, digest, points?.pointOf(publicKey) ?? publicKey);
+        return library.ecdsaVerify(signature, digestCopy, points?.pointOf(publicKey) ?? publicKey);
       } catch (error) {
         if (error instanceof Error && unparsable.has(error.message)) return false;
         throw error;

@@ -3,9 +3,9 @@
  * the event loop under ours. Every metric exists from the start, so that a board shows zeros where
  * nothing has happened yet.
  */
-import { monitorEventLoopDelay } from "node:perf_hooks";
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from "prom-client";
 import type { CounterName, GaugeName, HistogramName, Metrics } from "#ports";
+import { LoopLag } from "./loop-lag.ts";
 
 export interface MetricsRegistry extends Metrics {
   /** Everything, as Prometheus scrapes it. */
@@ -137,7 +137,8 @@ const histograms: Readonly<
   },
 };
 
-const lagResolutionMs = 10;
+/** prom-client's sampler of the event loop cannot be switched off; `LoopLag` takes its place. */
+const unusedSamplerMs = 24 * 60 * 60 * 1000;
 
 export function createMetrics(options: {
   readonly namespace: string;
@@ -146,10 +147,8 @@ export function createMetrics(options: {
 }): MetricsRegistry {
   const registry = new Registry();
   registry.setDefaultLabels({ chain_id: options.chainId });
-  collectDefaultMetrics({ register: registry });
-  const lag = monitorEventLoopDelay({ resolution: lagResolutionMs });
-  lag.enable();
-  registry.registerMetric(lagGauge(lag));
+  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: unusedSamplerMs });
+  const lag = new LoopLag(registry);
   registry.registerMetric(droppedLinesCounter(options.droppedLogLines ?? (() => 0)));
   const named = (name: string, { help, labels = [] }: Definition) => ({
     name: `${options.namespace}_${name}`,
@@ -167,33 +166,18 @@ export function createMetrics(options: {
     count: (name, sample) => counting.get(name)?.inc(sample?.labels ?? {}, sample?.value ?? 1),
     set: (name, { labels = {}, value }) => showing.get(name)?.set(labels, value),
     observe: (name, { labels = {}, value }) => timing.get(name)?.observe(labels, value),
-    text: async () => (await registry.metrics()) + relayed,
+    text: async () => {
+      lag.collect();
+      return (await registry.metrics()) + relayed;
+    },
     relay: (text) => {
       relayed = text;
     },
     stop: () => {
-      lag.disable();
+      lag.stop();
       registry.clear();
     },
   };
-}
-
-/** Both quantiles since the last scrape. */
-function lagGauge(lag: ReturnType<typeof monitorEventLoopDelay>): Gauge {
-  return new Gauge({
-    name: "pyralog_loop_lag_seconds",
-    help: "How late the event loop came round since the last scrape.",
-    labelNames: ["quantile"],
-    registers: [],
-    collect() {
-      for (const quantile of [0.5, 0.99]) {
-        // The monitor measures whole periods, of which only the surplus is lag.
-        const lateMs = lag.percentile(quantile * 100) / 1e6 - lagResolutionMs;
-        this.set({ quantile: String(quantile) }, Math.max(0, lateMs) / 1000);
-      }
-      lag.reset();
-    },
-  });
 }
 
 function droppedLinesCounter(total: () => number): Counter {

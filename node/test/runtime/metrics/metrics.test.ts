@@ -65,4 +65,17 @@ describe("metrics", () => {
     );
     for (const groups of found) assert.ok(Number(groups?.["value"]) >= 0);
   });
+
+  it("show a stall of the loop in our gauge and in Node's usual ones", async () => {
+    const registry = createMetrics({ namespace: "cometbft", chainId: "a-chain" });
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60);
+    // Timers of one length fire in order: the sampler's comes first.
+    await new Promise((resolve) => void setTimeout(resolve, 10));
+    const text = await registry.text();
+    registry.stop();
+    const ours = /^pyralog_loop_lag_seconds\{quantile="0.99".*\} (\S+)$/m.exec(text)?.[1];
+    const nodes = /^nodejs_eventloop_lag_max_seconds\{.*\} (\S+)$/m.exec(text)?.[1];
+    assert.ok(Number(ours) >= 0.045, ours);
+    assert.ok(Number(nodes) >= 0.055, nodes);
+  });
 });
