@@ -12,6 +12,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["state", () => import("./state.ts")],
   ["network", () => import("./network.ts")],
   ["peers", () => import("./peers.ts")],
+  ["validator", () => import("./validator.ts")],
   ["queries", () => import("./queries.ts")],
   ["cluster", () => import("./cluster.ts")],
   ["governance", () => import("./governance.ts")],

@@ -10,6 +10,7 @@ import { Blocks } from "./network/blocks.ts";
 import { load } from "./network/load.ts";
 import { startLocal, type Local } from "./network/local.ts";
 import { measureLoad } from "./network/measure-load.ts";
+import { rechecksOf, scrapeLagMs } from "./network/metrics.ts";
 import { profileNode } from "./network/profile-node.ts";
 import { createSenders, genesisPatch, type Sender } from "./network/senders.ts";
 import { signSendsFor } from "./network/sign-sends-for.ts";
@@ -27,7 +28,7 @@ const watchedRounds = 10;
 /** Smaller parts are left out. */
 const shareMin = 0.01;
 /** What a committed transaction may cost, as a multiple of the floor. */
-const floorTimesTarget = 3.2;
+const floorTimesTarget = 2.5;
 
 type Report = (figure: Figure) => void;
 
@@ -55,7 +56,8 @@ async function measure(
     txs,
     warmTxs: warmRounds * sendersCount,
     senders: sendersCount,
-    beginning: () => {
+    beginning: async () => {
+      await scrapeLagMs(local);
       diskBefore = diskBytesOfAll(local);
       yardstick = new Yardstick();
     },
@@ -70,7 +72,7 @@ async function measure(
   report({ figure: "times the floor", value: cpuMicrosPerTx / floor, unit: "×", compared });
   report({ figure: "block interval p50", value: at(0.5), unit: "ms" });
   report({ figure: "block interval p95", value: at(0.95), unit: "ms" });
-  report({ figure: "loop lag p99, worst node", value: await lagMs(local), unit: "ms" });
+  report({ figure: "loop lag p99, worst node", value: await scrapeLagMs(local), unit: "ms" });
   const rechecks = (await rechecksOf(local)) / txs.length / nodes.length;
   report({ figure: "rechecks per transaction and node", value: rechecks, unit: "" });
   report({ figure: "resident memory, median node", value: residentMib(local), unit: "MiB" });
@@ -103,25 +105,4 @@ function residentMib({ nodes }: Local): number {
 
 function diskBytesOfAll({ nodes }: Local): number {
   return nodes.reduce((sum, { home }) => sum + diskBytesOf(`${home}/data`), 0);
-}
-
-/** Since the last scrape: the measured load, where nobody else asks. */
-async function lagMs(local: Local): Promise<number> {
-  const lags = await metricOf(local, /^pyralog_loop_lag_seconds\{quantile="0.99"[^}]*\} (\S+)/m);
-  return Math.max(...lags) * 1000;
-}
-
-async function rechecksOf(local: Local): Promise<number> {
-  const counts = await metricOf(local, /^cometbft_mempool_recheck_times\{[^}]*\} (\S+)/m);
-  return counts.reduce((sum, count) => sum + count, 0);
-}
-
-/** One value of each node. */
-async function metricOf({ nodes }: Local, pattern: RegExp): Promise<readonly number[]> {
-  const values: number[] = [];
-  for (const { metrics } of nodes) {
-    const text = await (await fetch(metrics)).text();
-    values.push(Number(pattern.exec(text)?.[1] ?? Number.NaN));
-  }
-  return values;
 }

@@ -10,14 +10,12 @@ import { startLocal } from "./network/local.ts";
 import { measureLoad, type LoadFigures } from "./network/measure-load.ts";
 import { createSenders, genesisPatch } from "./network/senders.ts";
 import { signSendsFor } from "./network/sign-sends-for.ts";
-import { startOriginalNetwork } from "./peers/original-network.ts";
+import { kvstoreTxs, startOriginalNetwork } from "./peers/original-network.ts";
 
 const sendersCount = 1_000;
 const warmRounds = 8;
 const rounds = 16;
 const turns = 3;
-/** As long as a signed send. */
-const txBytes = 328;
 
 type Report = (figure: Figure) => void;
 
@@ -60,9 +58,7 @@ async function measureOurs(): Promise<LoadFigures> {
 async function measureTheirs(program: string): Promise<LoadFigures> {
   const original = await startOriginalNetwork(program);
   try {
-    const txs = Array.from({ length: (warmRounds + rounds) * sendersCount }, (_, at) =>
-      btoa(`key${at}=`.padEnd(txBytes, "v")),
-    );
+    const txs = kvstoreTxs((warmRounds + rounds) * sendersCount);
     const warmTxs = warmRounds * sendersCount;
     return await measureLoad({ nodes: original.nodes, txs, warmTxs, senders: sendersCount });
   } finally {

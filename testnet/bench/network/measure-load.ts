@@ -20,14 +20,14 @@ export async function measureLoad(options: {
   readonly txs: readonly string[];
   readonly warmTxs: number;
   readonly senders: number;
-  readonly beginning?: () => void;
+  readonly beginning?: () => Promise<void>;
 }): Promise<LoadFigures> {
   const { nodes, txs, warmTxs, senders, beginning } = options;
   const blocks = new Blocks(nodes[0]?.rpc ?? "");
   const warm = txs.slice(0, warmTxs);
   await load({ nodes, txs: warm, senders, committed: () => blocks.committed() });
   await sleep(settleMs);
-  beginning?.();
+  await beginning?.();
   const cpuBefore = cpuMicrosOfAll(nodes);
   const startedMs = performance.now();
   const first = blocks.list.length;

@@ -30,7 +30,9 @@ export function createSenders(count: number): readonly Sender[] {
 export function genesisPatch(senders: readonly Sender[]): object {
   const coins = [{ denom, amount: (10n ** 24n).toString() }];
   const balances = senders.map(({ address }) => ({ address, coins }));
-  return { app_state: { bank: { balances }, staking: null } };
+  // Checkpoints are transactions too, and the load counts its own.
+  const checkpoints = { params: { interval: "0" } };
+  return { app_state: { bank: { balances }, staking: null, checkpoints } };
 }
 
 /** What is signed for beside the messages. */

@@ -1,4 +1,4 @@
-/** Four validators of the original, CometBFT v0.38.25, with the key-value store that it brings. */
+/** Validators of the original, CometBFT v0.38.25, with the key-value store that it brings. */
 import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -18,15 +18,24 @@ interface Place {
   readonly rpc: number;
 }
 
-const count = 4;
 const basePort = 32_656;
 const startMsMax = 30_000;
+/** As long as a signed send. */
+const txBytes = 328;
 
-export async function startOriginalNetwork(program: string): Promise<OriginalNetwork> {
+/** In base64, each with a key of its own. */
+export function kvstoreTxs(count: number): readonly string[] {
+  return Array.from({ length: count }, (_, at) => btoa(`key${at}=`.padEnd(txBytes, "v")));
+}
+
+export async function startOriginalNetwork(
+  program: string,
+  { count = 4, commitTimeout = "1s" } = {},
+): Promise<OriginalNetwork> {
   const root = mkdtempSync(join(tmpdir(), "pyralog-bench-original-"));
   execFileSync(program, ["testnet", "--v", String(count), "--o", root], { stdio: "ignore" });
   const places = Array.from({ length: count }, (_, index) => placeOf(program, { root, index }));
-  for (const place of places) configure(place, places);
+  for (const place of places) configure(place, { all: places, commitTimeout });
   const children = places.map(({ home }) =>
     spawn(program, ["start", "--home", home, "--log_level", "error"], { stdio: "ignore" }),
   );
@@ -61,7 +70,10 @@ function placeOf(program: string, at: { readonly root: string; readonly index: n
 }
 
 /** Its own settings but for what lets four of them live on one machine and take our load. */
-function configure({ home, p2p, rpc, id }: Place, all: readonly Place[]): void {
+function configure(
+  { home, p2p, rpc, id }: Place,
+  { all, commitTimeout }: { readonly all: readonly Place[]; readonly commitTimeout: string },
+): void {
   const path = join(home, "config", "config.toml");
   const peers = all.filter((other) => other.id !== id);
   const addresses = peers.map((peer) => `${peer.id}@127.0.0.1:${peer.p2p}`).join(",");
@@ -70,6 +82,7 @@ function configure({ home, p2p, rpc, id }: Place, all: readonly Place[]): void {
     [/^laddr = "tcp:\/\/.*:26657"$/m, `laddr = "tcp://127.0.0.1:${rpc}"`],
     [/^laddr = "tcp:\/\/.*:26656"$/m, `laddr = "tcp://127.0.0.1:${p2p}"`],
     [/^persistent_peers = .*$/m, `persistent_peers = "${addresses}"`],
+    [/^timeout_commit = .*$/m, `timeout_commit = "${commitTimeout}"`],
     [/^pex = true$/m, "pex = false"],
     [/^addr_book_strict = .*$/m, "addr_book_strict = false"],
     [/^allow_duplicate_ip = .*$/m, "allow_duplicate_ip = true"],

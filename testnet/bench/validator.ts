@@ -1,0 +1,35 @@
+/**
+ * A validator beside CometBFT v0.38.25 with its key-value store, in one run: under transfers, idle
+ * among four, and with `--long` alone for 15,000 empty blocks. `--transfers`, `--idle` and `--alone`
+ * run one part; `--small` runs a tenth of the work, to see that it runs.
+ */
+import { findCometbft } from "#processes";
+import type { Figure } from "./measure.ts";
+import { measureAlone } from "./validator/alone.ts";
+import { measureIdle } from "./validator/idle.ts";
+import { measureTransfers } from "./validator/transfers.ts";
+
+const parts = [
+  { flag: "--transfers", isLong: false, measure: measureTransfers },
+  { flag: "--idle", isLong: false, measure: measureIdle },
+  { flag: "--alone", isLong: true, measure: measureAlone },
+] as const;
+
+const isGiven = (flag: string): boolean => process.argv.includes(flag);
+
+export async function run(report: (figure: Figure) => void): Promise<void> {
+  const program = findCometbft();
+  if (program === undefined) {
+    process.stderr.write(
+      "CometBFT v0.38.25 is missing: run `bash testnet/tools/install-programs.sh`\n",
+    );
+    process.exitCode = 1;
+    return;
+  }
+  const named = parts.filter(({ flag }) => isGiven(flag));
+  const usual = parts.filter(({ isLong }) => !isLong || isGiven("--long"));
+  const scale = isGiven("--small") ? 0.1 : 1;
+  for (const { measure } of named.length > 0 ? named : usual) {
+    await measure({ report, program, scale });
+  }
+}

@@ -1,0 +1,50 @@
+/** What the parts of the validator's benchmark share. */
+import type { Figure } from "../measure.ts";
+import type { LoadedNode } from "../network/load.ts";
+import { cpuMicrosOf } from "../network/usage.ts";
+import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+
+export interface Comparison {
+  readonly report: (figure: Figure) => void;
+  /** The path of CometBFT. */
+  readonly program: string;
+  /** The share of the full work that is done. */
+  readonly scale: number;
+}
+
+interface Pair {
+  readonly figure: string;
+  readonly unit: string;
+  readonly ours: number;
+  readonly theirs: number;
+  /** For our own figure, and for the ratio. */
+  readonly goal?: string;
+  readonly ratioGoal?: string;
+}
+
+/** Both sides' figures, and their ratio. */
+export function reportPair(report: Comparison["report"], pair: Pair): void {
+  const { figure, unit, ours, theirs } = pair;
+  report({ figure, value: ours, unit, ...goalOf(pair.goal) });
+  report({ figure: `${figure}: CometBFT`, value: theirs, unit });
+  const ratio = { figure: `${figure} ÷ CometBFT`, value: ours / theirs, unit: "×" };
+  report({ ...ratio, ...goalOf(pair.ratioGoal) });
+}
+
+function goalOf(goal: string | undefined): Pick<Figure, "compared"> {
+  return goal === undefined ? {} : { compared: `goal ${goal}` };
+}
+
+export interface Progress {
+  readonly height: number;
+  readonly cpuMicros: number;
+}
+
+export async function progressOf({ rpc, pid }: LoadedNode): Promise<Progress> {
+  const { height } = await fetchStatus(createRpc(rpc));
+  return { height: Number(height), cpuMicros: cpuMicrosOf(pid) };
+}
+
+export function cpuMsPerBlock(from: Progress, to: Progress): number {
+  return (to.cpuMicros - from.cpuMicros) / 1000 / (to.height - from.height);
+}

@@ -1,0 +1,42 @@
+/** Four validators of each side with default settings and no transactions, at the same time. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { median } from "../measure.ts";
+import type { LoadedNode } from "../network/load.ts";
+import { startLocal } from "../network/local.ts";
+import { startOriginalNetwork } from "../peers/original-network.ts";
+import { cpuMsPerBlock, progressOf, reportPair, type Comparison } from "./comparison.ts";
+
+/** Until the clusters have found each other. The compiler needs thousands of blocks to settle. */
+const settleMs = 10_000;
+const measuredMs = 25_000;
+
+export async function measureIdle({ report, program, scale }: Comparison): Promise<void> {
+  const local = await startLocal({});
+  try {
+    const original = await startOriginalNetwork(program);
+    try {
+      await sleep(settleMs * scale);
+      const forMs = measuredMs * Math.max(scale, 0.5);
+      const [ours, theirs] = await Promise.all([
+        idleCost(local.nodes, forMs),
+        idleCost(original.nodes, forMs),
+      ]);
+      const figure = "CPU per empty block, one of four";
+      reportPair(report, { figure, unit: "ms", ours, theirs, ratioGoal: "≤ 1.5" });
+    } finally {
+      await original.stop();
+    }
+  } finally {
+    await local.stop();
+  }
+}
+
+/** Of the median node. */
+async function idleCost(nodes: readonly LoadedNode[], forMs: number): Promise<number> {
+  const costs = nodes.map(async (node) => {
+    const before = await progressOf(node);
+    await sleep(forMs);
+    return cpuMsPerBlock(before, await progressOf(node));
+  });
+  return median(await Promise.all(costs));
+}

@@ -1,0 +1,100 @@
+/**
+ * The same load on four validators of each side: signed transfers on ours, and as many bytes on
+ * CometBFT's key-value store, which checks no signature. CometBFT has no event loop, so both sides
+ * are also asked for `/health` all through the load: that wait is what lag means to a client.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { Yardstick } from "#processes";
+import type { LoadedNode } from "../network/load.ts";
+import { startLocal } from "../network/local.ts";
+import { measureLoad } from "../network/measure-load.ts";
+import { scrapeLagMs } from "../network/metrics.ts";
+import { createSenders, genesisPatch } from "../network/senders.ts";
+import { signSendsFor } from "../network/sign-sends-for.ts";
+import { kvstoreTxs, startOriginalNetwork } from "../peers/original-network.ts";
+import { reportPair, type Comparison } from "./comparison.ts";
+
+const senders = 1_000;
+/** Until V8's compiler has settled, as in `network`. Go has none, and needs only its caches warm. */
+const warmRounds = { ours: 40, theirs: 10 };
+const measuredRounds = 30;
+const probeMs = 50;
+
+interface Side {
+  readonly cpuMicros: number;
+  readonly healthMs: number;
+}
+
+export async function measureTransfers(comparison: Comparison): Promise<void> {
+  const { report } = comparison;
+  const [ours, theirs] = [await measureOurs(comparison), await measureTheirs(comparison)];
+  const cpu = { ours: ours.cpuMicros, theirs: theirs.cpuMicros, ratioGoal: "≤ 1.4" };
+  reportPair(report, { figure: "CPU per transfer, four validators", unit: "µs", ...cpu });
+  const figure = "CPU per transfer ÷ four signature checks";
+  report({ figure, value: ours.cpuMicros / ours.floorMicros, unit: "×", compared: "goal ≤ 2.5" });
+  const lag = { value: ours.lagMs, unit: "ms", compared: "goal ≤ 20" };
+  report({ figure: "event-loop lag p99, worst node", ...lag });
+  const health = { ours: ours.healthMs, theirs: theirs.healthMs };
+  reportPair(report, { figure: "wait for /health, p99", unit: "ms", ...health });
+}
+
+async function measureOurs({
+  scale,
+}: Comparison): Promise<Side & { readonly floorMicros: number; readonly lagMs: number }> {
+  const accounts = createSenders(senders);
+  const local = await startLocal(genesisPatch(accounts));
+  try {
+    const { nodes } = local;
+    const rounds = (warmRounds.ours + measuredRounds) * scale;
+    const txs = await signSendsFor(local, { senders: accounts, rounds });
+    let yardstick: Yardstick | undefined;
+    const beginning = async (): Promise<void> => {
+      await scrapeLagMs(local);
+      yardstick = new Yardstick();
+    };
+    const warmTxs = warmRounds.ours * scale * senders;
+    const side = await measureSide({ nodes, txs, warmTxs, beginning });
+    const floorMicros = nodes.length * (yardstick?.stop() ?? Number.NaN);
+    return { ...side, floorMicros, lagMs: await scrapeLagMs(local) };
+  } finally {
+    await local.stop();
+  }
+}
+
+async function measureTheirs({ program, scale }: Comparison): Promise<Side> {
+  const original = await startOriginalNetwork(program);
+  try {
+    const warmTxs = warmRounds.theirs * scale * senders;
+    const txs = kvstoreTxs(warmTxs + measuredRounds * scale * senders);
+    return await measureSide({ nodes: original.nodes, txs, warmTxs });
+  } finally {
+    await original.stop();
+  }
+}
+
+async function measureSide(load: Omit<Parameters<typeof measureLoad>[0], "senders">): Promise<Side> {
+  const ended = new AbortController();
+  let waits: Promise<readonly number[]> = Promise.resolve([]);
+  const beginning = async (): Promise<void> => {
+    await load.beginning?.();
+    waits = probe(load.nodes, ended.signal);
+  };
+  const measured = measureLoad({ ...load, senders, beginning });
+  const { cpuMicrosPerTx } = await measured.finally(() => ended.abort());
+  const sorted = (await waits).toSorted((left, right) => left - right);
+  const healthMs = sorted[Math.floor(sorted.length * 0.99)] ?? Number.NaN;
+  return { cpuMicros: cpuMicrosPerTx, healthMs };
+}
+
+/** Asks the nodes in turn. A node that does not answer fails the load. */
+async function probe(nodes: readonly LoadedNode[], end: AbortSignal): Promise<readonly number[]> {
+  const waitsMs: number[] = [];
+  while (!end.aborted) {
+    const startedMs = performance.now();
+    const asked = fetch(`${nodes[waitsMs.length % nodes.length]?.rpc}/health`);
+    await asked.then((response) => response.text()).catch(() => undefined);
+    waitsMs.push(performance.now() - startedMs);
+    await sleep(probeMs);
+  }
+  return waitsMs;
+}
