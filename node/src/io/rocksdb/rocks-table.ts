@@ -14,6 +14,11 @@ const writesPerTurn = 500;
 const bytesPerWrite = 2_048;
 
 const bufferBytesDefault = 16 * 1024 * 1024;
+/**
+ * A buffer that fills this slowly, as an idle chain's do, is written out at a fraction of its size.
+ * A busy table needs the whole buffer, or RocksDB would merge its files that much more often.
+ */
+const slowlyFilled = { batchesMin: 256, bufferShare: 1 / 4 };
 
 /**
  * V8 keeps arrays of up to 64 bytes on its heap, and moves each to memory of its own when native
@@ -43,6 +48,10 @@ export class RocksTable implements Table {
   readonly #engine: Engine;
   readonly #database: RocksDatabase;
   readonly #closed: (() => void) | undefined;
+  readonly #bufferBytes: number;
+  /** About what the engine's buffer holds. */
+  #buffered = { batches: 0, bytes: 0 };
+  #flushed: Promise<void> = Promise.resolve();
   #isClosed = false;
   #failure: PortError | undefined;
   #gathered: Gathered | undefined;
@@ -64,6 +73,7 @@ export class RocksTable implements Table {
       writeBufferSize: bufferBytes,
     });
     this.#closed = closed;
+    this.#bufferBytes = bufferBytes;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -163,6 +173,7 @@ export class RocksTable implements Table {
     for (const { key, value } of batch) {
       if (value === undefined) transaction.removeSync(key);
       else transaction.putSync(key, outsideHeap(value));
+      this.#buffered.bytes += key.length + (value?.length ?? 0);
       left -= 1 + Math.floor((value?.length ?? 0) / bytesPerWrite);
       if (left > 0) continue;
       left = writesPerTurn;
@@ -170,6 +181,20 @@ export class RocksTable implements Table {
     }
     await transaction.commit();
     await this.#database.syncWal();
+    this.#flushIfSlowlyFilled();
+  }
+
+  /** Beside later writes; the log has all of it already. */
+  #flushIfSlowlyFilled(): void {
+    const { bytes } = this.#buffered;
+    const isSlow = ++this.#buffered.batches >= slowlyFilled.batchesMin;
+    if (bytes < this.#bufferBytes * (isSlow ? slowlyFilled.bufferShare : 1)) return;
+    this.#buffered = { batches: 0, bytes: 0 };
+    // A full buffer is flushed by the engine.
+    if (!isSlow) return;
+    this.#flushed = this.#flushed
+      .then(() => this.#database.flush())
+      .catch((error: unknown) => void (this.#failure ??= this.#portError(error)));
   }
 
   /** Rewrites every file, on the engine's own threads. */
@@ -187,6 +212,7 @@ export class RocksTable implements Table {
     if (this.#isClosed) return;
     this.#isClosed = true;
     await this.#lastWritten;
+    await this.#flushed;
     try {
       this.#database.close();
     } catch (error) {
