@@ -72,7 +72,9 @@ async function measureTheirs({ program, scale }: Comparison): Promise<Side> {
   }
 }
 
-async function measureSide(load: Omit<Parameters<typeof measureLoad>[0], "senders">): Promise<Side> {
+async function measureSide(
+  load: Omit<Parameters<typeof measureLoad>[0], "senders">,
+): Promise<Side> {
   const ended = new AbortController();
   let waits: Promise<readonly number[]> = Promise.resolve([]);
   const beginning = async (): Promise<void> => {

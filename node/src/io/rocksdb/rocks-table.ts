@@ -25,7 +25,10 @@ const slowlyFilled = { batchesMin: 256, bufferShare: 1 / 4 };
  * code asks for its address. The engine copies a value at once, so these go through one buffer.
  */
 const shortValue = new ArrayBuffer(64);
-const shortValues = Array.from({ length: 65 }, (_, length) => new Uint8Array(shortValue, 0, length));
+const shortValues = Array.from(
+  { length: 65 },
+  (_, length) => new Uint8Array(shortValue, 0, length),
+);
 
 function outsideHeap(value: Uint8Array): Uint8Array {
   const copy = shortValues[value.length];

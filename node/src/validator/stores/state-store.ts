@@ -3,7 +3,14 @@
  * clients, evidence and queries ask for. Validators and parameters are written whole where they
  * changed, and as a pointer to that height elsewhere, as CometBFT does.
  */
-import { assert, bytesFromText, concatBytes, equalBytes, finish, type Work } from "@pyralog/chain/base";
+import {
+  assert,
+  bytesFromText,
+  concatBytes,
+  equalBytes,
+  finish,
+  type Work,
+} from "@pyralog/chain/base";
 import {
   createHeight,
   decodeBlockResults,
