@@ -6,8 +6,13 @@ import { StateValue } from "./state-value.ts";
 /** A key that was asked for lately, and what the latest block left under it. */
 interface HotKey {
   readonly text: string;
+  /** The array that asked last. Many keys are made anew for each block. */
+  key: Uint8Array;
   value: StateValue | undefined;
 }
+
+/** Each block writes some keys that nobody asks for again: after so many, all are forgotten. */
+const blocksRemembered = 256;
 
 /**
  * The latest committed state, with what was read of it. The same senders and payees come again in
@@ -18,6 +23,7 @@ export class HotState implements StateReader {
   #latest: StateReader;
   readonly #byKey = new Map<Uint8Array, HotKey>();
   readonly #byText = new Map<string, HotKey>();
+  #blocks = 0;
 
   constructor(latest: StateReader) {
     this.#latest = latest;
@@ -41,6 +47,7 @@ export class HotState implements StateReader {
     changes: Iterable<{ readonly key: Uint8Array; readonly after: StateValue | undefined }>,
   ): void {
     this.#latest = latest;
+    if (++this.#blocks >= blocksRemembered) return this.#forget();
     for (const { key, after } of changes) {
       const hot = this.#byKey.get(key) ?? this.#byText.get(latin1FromBytes(key));
       if (hot !== undefined) hot.value = after;
@@ -50,14 +57,22 @@ export class HotState implements StateReader {
   #find(key: Uint8Array): HotKey {
     const text = latin1FromBytes(key);
     let hot = this.#byText.get(text);
-    if (this.#byKey.size >= limits.stateKeysRemembered) {
-      this.#byKey.clear();
-      this.#byText.clear();
+    if (hot === undefined) {
+      if (this.#byText.size >= limits.stateKeysRemembered) this.#forget();
+      hot = { text, key, value: this.#load(key) };
+      this.#byText.set(text, hot);
+    } else {
+      this.#byKey.delete(hot.key);
+      hot.key = key;
     }
-    hot ??= { text, value: this.#load(key) };
-    this.#byText.set(text, hot);
     this.#byKey.set(key, hot);
     return hot;
+  }
+
+  #forget(): void {
+    this.#byKey.clear();
+    this.#byText.clear();
+    this.#blocks = 0;
   }
 
   #load(key: Uint8Array): StateValue | undefined {

@@ -106,7 +106,8 @@ export class Stage {
       if (leaf === empty) this.#batch.push({ key: liveKey(key) });
       else {
         this.#batch.push(this.#live.put(key, value));
-        this.#core.cache.set(leaf, value);
+        // Many new keys, such as each block's history, are never read. A read caches them.
+        if (old !== empty) this.#core.cache.set(leaf, value);
       }
       added += Number(leaf !== empty) - Number(old !== empty);
     }

@@ -60,6 +60,20 @@ describe("HotState", () => {
     assert.equal(below.reads, 1);
   });
 
+  it("forgets after some hundred blocks, and then reads the latest state", () => {
+    const hot = new HotState(stateOf(new Map([["a", Uint8Array.of(1)]])));
+    const key = bytesFromText("a");
+    let reads = 0;
+    for (let block = 0; block < 600; block++) {
+      const value = Uint8Array.of(block % 256, block >> 8);
+      const below = stateOf(new Map([["a", value]]));
+      hot.committed(below, [{ key, after: new StateValue(value) }]);
+      assert.equal(hot.get(key), value);
+      reads += below.reads;
+    }
+    assert.equal(reads, 3);
+  });
+
   it("forgets what it read where strangers name more keys than it may keep", () => {
     const below = stateOf(new Map([["first", Uint8Array.of(1)]]));
     const hot = new HotState(below);
