@@ -255,11 +255,12 @@ export class Mempool extends Waiting {
     return this.#conclude(checking, { outcome, response, nowMs });
   }
 
-  #conclude(checking: Checking, { outcome, ...failed }: Conclusion): readonly MempoolEffect[] {
+  #conclude(checking: Checking, conclusion: Conclusion): readonly MempoolEffect[] {
+    const { outcome } = conclusion;
     const effects: MempoolEffect[] = [];
     if (outcome.kind === "refused" || outcome.value.code !== 0) {
       this.#letGo(checking, outcome);
-      effects.push(...this.#blame(checking, failed));
+      effects.push(...this.#blame(checking, conclusion));
     }
     effects.push(...answered(checking, outcome));
     return effects;

@@ -2,7 +2,13 @@
 import { latin1FromBytes } from "@pyralog/chain/base";
 import type { Invariant, StateValue, Store } from "@pyralog/chain/execution";
 import { amountCodec } from "./amounts.ts";
-import { balancesPrefix, denomOfBalance, ownersPrefix, supplyPrefix } from "./state-keys.ts";
+import {
+  balancesPrefix,
+  denomAt,
+  denomOfBalance,
+  ownersPrefix,
+  supplyPrefix,
+} from "./state-keys.ts";
 
 type Sums = Map<string, bigint>;
 
@@ -15,19 +21,29 @@ function amountOf(value: StateValue | undefined): bigint {
   return value === undefined ? 0n : value.as(amountCodec);
 }
 
+function endsWithDenom(balanceKey: Uint8Array, denom: string): boolean {
+  if (balanceKey.length !== denomAt + denom.length) return false;
+  for (let at = 0; at < denom.length; at++) {
+    if (balanceKey[denomAt + at] !== denom.charCodeAt(at)) return false;
+  }
+  return true;
+}
+
 /** Cheap, and after every block: the changes of balances and of the supply cancel out. */
 const conserved: Invariant = {
   name: "bank: conserved",
   scope: "changes",
   check(view) {
     const sums: Sums = new Map();
+    // Nearly all of a block's balances are of one denomination: its text is made once.
+    let denom = "";
     for (const { key, before, after } of view.changes(balancesPrefix)) {
-      const denom = denomOfBalance(key.subarray(balancesPrefix.length));
-      add(sums, { denom, amount: amountOf(after) - amountOf(before) });
+      if (!endsWithDenom(key, denom)) denom = latin1FromBytes(key.subarray(denomAt));
+      sums.set(denom, (sums.get(denom) ?? 0n) + amountOf(after) - amountOf(before));
     }
     for (const { key, before, after } of view.changes(supplyPrefix)) {
-      const denom = key.subarray(supplyPrefix.length);
-      add(sums, { denom, amount: amountOf(before) - amountOf(after) });
+      const amount = amountOf(before) - amountOf(after);
+      add(sums, { denom: key.subarray(supplyPrefix.length), amount });
     }
     return firstOff(sums, "more coins than the supply says");
   },

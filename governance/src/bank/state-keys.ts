@@ -13,6 +13,8 @@ export const paramsKey = bytesFromText("bank/\u0005");
 const addressBytes = 20;
 const lengthByte = Uint8Array.of(addressBytes);
 const separator = Uint8Array.of(0);
+/** Where the denomination begins in the key of a balance. */
+export const denomAt: number = balancesPrefix.length + 1 + addressBytes;
 
 export function supplyKey(denom: string): Uint8Array {
   return concatBytes([supplyPrefix, bytesFromText(denom)]);

@@ -29,8 +29,8 @@ export function amountFromText(text: string): bigint | undefined {
 
 /** As the SDK prints: `5apyr,7bpyr`. */
 export function coinsToText(coins: Coins): string {
-  const [only, ...rest] = coins;
-  if (only !== undefined && rest.length === 0) return coinToText(only);
+  const only = coins.length === 1 ? coins[0] : undefined;
+  if (only !== undefined) return coinToText(only);
   return coins.map(coinToText).join(",");
 }
 

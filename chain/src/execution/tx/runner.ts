@@ -71,7 +71,7 @@ export interface Ran {
 }
 
 /** One transaction under way. */
-interface Run extends Omit<RunOptions, "sequenceNext"> {
+interface Run extends Omit<RunOptions, "sequenceNext" | "cpuMax"> {
   readonly sequenceNext: SequenceNext | undefined;
   readonly transaction: Transaction;
   readonly services: RunnerServices;
@@ -132,11 +132,25 @@ export class Runner {
     try {
       const transaction = this.#services.transactions.decode(tx);
       // Simulated work is nobody's to pay, so it ends where no transaction could go on.
-      const { overlay, mode, limits, sequenceNext } = options;
+      const { overlay, block, mode, limits, loud, owed, sequenceNext } = options;
       const gas = new GasMeter(mode === "simulate" ? limits.gasMax : transaction.fee.gasLimit);
       const store = new Store(overlay, gas);
       const services = this.#services;
-      return ok({ ...options, sequenceNext, transaction, services, gas, store, events: [] });
+      // Field by field: a spread costs several times as much, three times for each transaction.
+      return ok({
+        overlay,
+        block,
+        mode,
+        limits,
+        loud,
+        owed,
+        sequenceNext,
+        transaction,
+        services,
+        gas,
+        store,
+        events: [],
+      });
     } catch (error) {
       return refused(notRun(refusalFrom(error, { where: "decoding", loud: options.loud })));
     }
@@ -152,13 +166,23 @@ export function notRun(error: TxError): Ran {
 /** The ante chain, or what stands for it: the end of the transaction where it is not let in. */
 function admit(run: Run): Ran | undefined {
   const { transaction, mode, overlay, loud, sequenceNext } = run;
-  const { limits } = run;
+  const { gasMax, blockGasMax, params } = run.limits;
   const services = run.services.ante;
   const mark = overlay.mark();
   const context = contextOf(run, undefined);
   const admission = transaction.admission ?? runAnte;
   try {
-    admission({ transaction, context, mode, overlay, ...limits, services, sequenceNext });
+    admission({
+      transaction,
+      context,
+      mode,
+      overlay,
+      gasMax,
+      blockGasMax,
+      params,
+      services,
+      sequenceNext,
+    });
     for (const message of transaction.messages) checkProofs(message, { run, context });
     return undefined;
   } catch (error) {

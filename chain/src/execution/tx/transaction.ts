@@ -152,8 +152,8 @@ function refuseUnknownInside(bytes: Uint8Array): void {
 }
 
 function signersOf(messages: readonly BoundMessage[]): readonly Address[] {
-  const [only, ...others] = messages;
-  if (only !== undefined && others.length === 0 && only.signers.length === 1) return only.signers;
+  const only = messages.length === 1 ? messages[0]?.signers : undefined;
+  if (only?.length === 1) return only;
   const signers = new Map<string, Address>();
   for (const message of messages) {
     for (const signer of message.signers) {
