@@ -46,6 +46,9 @@ await build({
     entryFileNames: "[name]",
     chunkFileNames: "[name]-[hash].mjs",
     keepNames: true,
+    // Each thread keeps the text of its code, in two bytes a character unless all are Latin-1.
+    charset: "ascii",
+    comments: false,
     sourcemap: true,
     sourcemapExcludeSources: true,
   },
