@@ -6,7 +6,6 @@
 import {
   assert,
   finish,
-  latin1FromBytes,
   ok,
   refused,
   type Result,
@@ -155,9 +154,7 @@ export class KeyValueMachine {
   load([key, value]: readonly [Uint8Array, Uint8Array]): void {
     const kind = kindOfEntry(key);
     if (kind === "version") {
-      for (const record of this.#versions.load(key, value)) {
-        this.leases.attach(latin1FromBytes(record.key), record.lease);
-      }
+      this.#versions.load([key, value], (name, { lease }) => this.leases.attach(name, lease));
     }
     if (kind === "note") this.#notes.load(noteFromKey(key), value);
     if (kind === "longNote") this.#notes.loadLong(value);

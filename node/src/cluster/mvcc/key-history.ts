@@ -1,4 +1,5 @@
 /** What became of one key: its versions, in order, as far as they are kept. */
+import type { KeyColumns } from "./key-columns.ts";
 import type { Place } from "./version-records.ts";
 import { noRow, type VersionRow, type VersionRows } from "./version-rows.ts";
 
@@ -10,31 +11,45 @@ export interface Version extends VersionRow<KeyHistory> {
 /** A shorter list is made anew each time: most keys have few versions. */
 const listedMin = 8;
 
+export interface HistoryStore {
+  readonly columns: KeyColumns;
+  readonly rows: VersionRows<KeyHistory>;
+}
+
+/** A view of one key's columns: made for whoever asks, and good until the next cleaning. */
 export class KeyHistory {
   readonly key: string;
   readonly number: number;
+  readonly #columns: KeyColumns;
   readonly #all: VersionRows<KeyHistory>;
-  /** Each row names the one before it. */
-  #newest = noRow;
-  /** The rows as a list, as far as they were there when somebody last asked about the past. */
-  #listed: number[] | undefined;
-  /** Of the newest version: when the key was created, and how often it was written since. */
-  created = 0;
-  /** Zero while the key does not exist. */
-  count = 0;
 
-  constructor(
-    key: string,
-    { all, number }: { readonly all: VersionRows<KeyHistory>; readonly number: number },
-  ) {
+  constructor({ columns, rows }: HistoryStore, number: number) {
+    this.key = columns.nameOf(number);
     this.number = number;
-    this.key = key;
-    this.#all = all;
+    this.#columns = columns;
+    this.#all = rows;
   }
 
-  /** Whether the key exists. */
-  get isCounted(): boolean {
-    return this.count > 0;
+  /** The revision at which the newest version's key was created. */
+  get created(): number {
+    return this.#columns.created[this.number] ?? 0;
+  }
+
+  set created(revision: number) {
+    this.#columns.created[this.number] = revision;
+  }
+
+  /** How often it was written since. Zero while the key does not exist. */
+  get count(): number {
+    return this.#columns.count[this.number] ?? 0;
+  }
+
+  set count(count: number) {
+    this.#columns.count[this.number] = count;
+  }
+
+  get #newest(): number {
+    return this.#columns.newest[this.number] ?? noRow;
   }
 
   get newest(): Version | undefined {
@@ -43,7 +58,9 @@ export class KeyHistory {
 
   /** Answers with its row. */
   add(version: VersionRow<KeyHistory>): number {
-    return (this.#newest = this.#all.add(version, this.#newest));
+    const row = this.#all.add(version, this.#newest);
+    this.#columns.newest[this.number] = row;
+    return row;
   }
 
   isNewest(row: number): boolean {
@@ -99,9 +116,9 @@ export class KeyHistory {
     const rows = this.#rows();
     const replaced = rows.splice(0, Math.min(max, this.#replacedUntil(revision)));
     const [oldest] = rows;
-    if (oldest === undefined) this.#newest = noRow;
+    if (oldest === undefined) this.#columns.newest[this.number] = noRow;
     else this.#all.setPrevious(oldest, noRow);
-    if (rows.length < listedMin) this.#listed = undefined;
+    if (rows.length < listedMin) this.#columns.listed.delete(this.number);
     return replaced;
   }
 
@@ -119,12 +136,12 @@ export class KeyHistory {
   }
 
   #rows(): number[] {
-    const rows = this.#listed ?? [];
+    const rows = this.#columns.listed.get(this.number) ?? [];
     const known = rows.at(-1) ?? noRow;
     const later: number[] = [];
     for (let row = this.#newest; row !== known; row = this.#all.previousOf(row)) later.push(row);
     for (let row = later.pop(); row !== undefined; row = later.pop()) rows.push(row);
-    if (rows.length >= listedMin) this.#listed = rows;
+    if (rows.length >= listedMin) this.#columns.listed.set(this.number, rows);
     return rows;
   }
 

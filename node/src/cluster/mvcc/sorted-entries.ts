@@ -10,7 +10,6 @@ const pastCountsMax = 64;
 
 interface Entry {
   readonly key: string;
-  /** Whether `count` counts it. A change is told by `recount`. */
   readonly isCounted?: boolean;
 }
 
@@ -39,37 +38,50 @@ interface Place<E> {
   readonly at: number;
 }
 
-export class SortedEntries<E extends Entry> {
+interface Traits<E> {
+  readonly keyOf: (entry: E) => string;
+  /** Whether `count` counts it. A change is told by `recount`. */
+  readonly isCounted: (entry: E) => boolean;
+}
+
+export class SortedRuns<E> {
+  readonly #keyOf: Traits<E>["keyOf"];
+  readonly #isCounted: Traits<E>["isCounted"];
   /** Only a lone run is ever empty. */
   readonly #runs: Run<E>[] = [{ entries: [], counted: 0 }];
+  /** Where the last search ended. Loads, range deletions and inserts after a miss return to it. */
+  #lastRunAt = 0;
 
-  /** A range deletion recounts neighbours, which need no search. */
-  #recounted: Run<E> | undefined;
+  constructor({ keyOf, isCounted }: Traits<E>) {
+    this.#keyOf = keyOf;
+    this.#isCounted = isCounted;
+  }
 
   find(key: string): E | undefined {
     const { run, at } = this.#lowerBound(key);
     const entry = run.entries[at];
-    return entry?.key === key ? entry : undefined;
+    return this.#hasKey(entry, key) ? entry : undefined;
   }
 
   /** The last entry whose key is not above the given one. */
   atOrBefore(key: string): E | undefined {
     const { run, runAt, at } = this.#lowerBound(key);
     const entry = run.entries[at];
-    if (entry?.key === key) return entry;
+    if (this.#hasKey(entry, key)) return entry;
     return at > 0 ? run.entries[at - 1] : this.#runs[runAt - 1]?.entries.at(-1);
   }
 
   /** The key must not be there yet. */
   insert(entry: E): void {
-    const { run, runAt, at } = this.#lowerBound(entry.key);
-    run.entries.splice(at, 0, entry);
-    if (entry.isCounted === true) run.counted++;
+    const { run, runAt, at } = this.#lowerBound(this.#keyOf(entry));
+    if (at === run.entries.length) run.entries.push(entry);
+    else run.entries.splice(at, 0, entry);
+    if (this.#isCounted(entry)) run.counted++;
     if (run.entries.length <= runLengthMax) return;
     // Keys that come in order fill each run to its end; any others split it in halves.
     const isLast = runAt === this.#runs.length - 1 && at === run.entries.length - 1;
     const entries = run.entries.splice(isLast ? runLengthMax : runLengthMax / 2);
-    const counted = countOf(entries, isCountedNow);
+    const counted = countOf(entries, this.#isCounted);
     run.counted -= counted;
     run.pastCounts = undefined;
     this.#runs.splice(runAt + 1, 0, { entries, counted });
@@ -77,15 +89,16 @@ export class SortedEntries<E extends Entry> {
 
   remove(key: string): void {
     const { run, runAt, at } = this.#lowerBound(key);
-    if (run.entries[at]?.key !== key) return;
-    const [entry] = run.entries.splice(at, 1);
-    if (entry?.isCounted === true) run.counted--;
+    const entry = run.entries[at];
+    if (entry === undefined || this.#keyOf(entry) !== key) return;
+    run.entries.splice(at, 1);
+    if (this.#isCounted(entry)) run.counted--;
     if (run.entries.length === 0 && this.#runs.length > 1) this.#runs.splice(runAt, 1);
   }
 
   /** After `isCounted` of an entry has changed. */
-  recount({ key, isCounted }: E): void {
-    this.#runOf(key).counted += isCounted === true ? 1 : -1;
+  recount(entry: E): void {
+    this.#lowerBound(this.#keyOf(entry)).run.counted += this.#isCounted(entry) ? 1 : -1;
   }
 
   /** How many entries are counted, in a time that hardly grows with their number. */
@@ -93,9 +106,9 @@ export class SortedEntries<E extends Entry> {
     if (to <= from) return 0;
     const [start, end] = [this.#lowerBound(from), this.#lowerBound(to)];
     if (start.run === end.run)
-      return countOf(start.run.entries.slice(start.at, end.at), isCountedNow);
+      return countOf(start.run.entries.slice(start.at, end.at), this.#isCounted);
     const [first, last] = [start.run.entries.slice(start.at), end.run.entries.slice(0, end.at)];
-    let count = countOf(first, isCountedNow) + countOf(last, isCountedNow);
+    let count = countOf(first, this.#isCounted) + countOf(last, this.#isCounted);
     for (let at = start.runAt + 1; at < end.runAt; at++) count += this.#runs[at]?.counted ?? 0;
     return count;
   }
@@ -121,7 +134,7 @@ export class SortedEntries<E extends Entry> {
       const walked = countOf(run.entries.slice(at), past.isCounted);
       if (at === 0) remember(run, { revision: past.revision, count: walked });
       count += walked;
-      next = `${defined(run.entries.at(-1), "only a lone run is empty").key}\0`;
+      next = `${this.#keyOf(defined(run.entries.at(-1), "only a lone run is empty"))}\0`;
       yield;
     }
     return count;
@@ -131,7 +144,8 @@ export class SortedEntries<E extends Entry> {
   first({ from, to }: Required<Stretch>, max: number): readonly E[] {
     const { run, at } = this.#lowerBound(from);
     const entries = run.entries.slice(at, at + max);
-    return (entries.at(-1)?.key ?? "") < to ? entries : entries.filter(({ key }) => key < to);
+    if (this.#isBelow(entries.at(-1), to)) return entries;
+    return entries.filter((entry) => this.#isBelow(entry, to));
   }
 
   /** As `first`, from the other end and downwards. */
@@ -139,7 +153,7 @@ export class SortedEntries<E extends Entry> {
     const { run, runAt, at } = this.#lowerBound(to);
     const before = at > 0 ? run.entries.slice(Math.max(0, at - max), at) : undefined;
     const entries = before ?? this.#runs[runAt - 1]?.entries.slice(-max) ?? [];
-    return entries.filter(({ key }) => key >= from).toReversed();
+    return entries.filter((entry) => this.#keyOf(entry) >= from).toReversed();
   }
 
   /**
@@ -151,7 +165,7 @@ export class SortedEntries<E extends Entry> {
     for (;;) {
       for (; at < run.entries.length; at++) {
         const entry = defined(run.entries[at], "a run has no holes");
-        if (to !== undefined && entry.key >= to) return;
+        if (to !== undefined && this.#keyOf(entry) >= to) return;
         yield entry;
       }
       const next = this.#runs[++runAt];
@@ -161,35 +175,56 @@ export class SortedEntries<E extends Entry> {
     }
   }
 
-  #runOf(key: string): Run<E> {
-    const known = this.#recounted;
-    const [first, last] = [known?.entries[0]?.key ?? "", known?.entries.at(-1)?.key];
-    if (known !== undefined && last !== undefined && first <= key && key <= last) return known;
-    return (this.#recounted = this.#lowerBound(key).run);
+  #hasKey(entry: E | undefined, key: string): boolean {
+    return entry !== undefined && this.#keyOf(entry) === key;
+  }
+
+  #isBelow(entry: E | undefined, key: string): boolean {
+    return entry === undefined || this.#keyOf(entry) < key;
+  }
+
+  #isRunBelow(runAt: number, key: string): boolean {
+    return this.#isBelow(this.#runs[runAt]?.entries.at(-1), key);
   }
 
   /** The place of the first key that is not below the given one, or the end of the last run. */
   #lowerBound(key: string): Place<E> {
+    const lastAt = this.#runs.length - 1;
+    let runAt = Math.min(this.#lastRunAt, lastAt);
+    if (this.#isRunBelow(runAt, key)) {
+      const run = defined(this.#runs[runAt], "there is a run");
+      if (runAt === lastAt) return { run, runAt, at: run.entries.length };
+      runAt = this.#firstRunReaching(key);
+    } else if (runAt > 0 && !this.#isRunBelow(runAt - 1, key)) runAt = this.#firstRunReaching(key);
+    this.#lastRunAt = runAt;
+    const run = defined(this.#runs[runAt], "there is a run");
+    let start = 0;
+    let end = run.entries.length;
+    while (start < end) {
+      const middle = (start + end) >> 1;
+      if (this.#isBelow(run.entries[middle], key)) start = middle + 1;
+      else end = middle;
+    }
+    return { run, runAt, at: start };
+  }
+
+  #firstRunReaching(key: string): number {
     let low = 0;
     let high = this.#runs.length - 1;
     while (low < high) {
       const middle = (low + high) >> 1;
-      if ((this.#runs[middle]?.entries.at(-1)?.key ?? "") < key) low = middle + 1;
+      if (this.#isRunBelow(middle, key)) low = middle + 1;
       else high = middle;
     }
-    const run = defined(this.#runs[low], "there is a run");
-    let [start, end] = [0, run.entries.length];
-    while (start < end) {
-      const middle = (start + end) >> 1;
-      if ((run.entries[middle]?.key ?? "") < key) start = middle + 1;
-      else end = middle;
-    }
-    return { run, runAt: low, at: start };
+    return low;
   }
 }
 
-function isCountedNow({ isCounted }: Entry): boolean {
-  return isCounted === true;
+/** Entries that carry their keys. */
+export class SortedEntries<E extends Entry> extends SortedRuns<E> {
+  constructor() {
+    super({ keyOf: ({ key }) => key, isCounted: ({ isCounted }) => isCounted === true });
+  }
 }
 
 function countOf<E>(entries: readonly E[], isCounted: (entry: E) => boolean): number {

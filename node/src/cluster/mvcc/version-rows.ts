@@ -3,7 +3,6 @@
  * by every garbage collection: a write would cost more the more was written before it.
  */
 import { assert, defined } from "@pyralog/chain/base";
-import { Numbered } from "./numbered.ts";
 import type { Place } from "./version-records.ts";
 
 /** One write of one key. */
@@ -37,11 +36,15 @@ const pageBits = 12;
 const startOf = (row: number): number => (row & ((1 << pageBits) - 1)) * rowBytes;
 
 export class VersionRows<History extends { readonly number: number }> {
-  readonly histories: Numbered<History> = new Numbered();
+  readonly #historyOf: (number: number) => History;
   readonly #pages: DataView[] = [];
   /** The row that was removed last; it names the one before. */
   #free = noRow;
   #count = 0;
+
+  constructor(historyOf: (number: number) => History) {
+    this.#historyOf = historyOf;
+  }
 
   /** `previous` is the row of the key's version before. Answers with the new one. */
   add(version: VersionRow<History>, previous: number): number {
@@ -68,7 +71,7 @@ export class VersionRows<History extends { readonly number: number }> {
       main: this.revisionOf(row),
       sub: page.getInt32(at + offsets.sub, true),
       bytes: page.getInt32(at + offsets.bytes, true),
-      history: this.histories.get(page.getInt32(at + offsets.history, true)),
+      history: this.#historyOf(page.getInt32(at + offsets.history, true)),
       block: page.getInt32(at + offsets.block, true),
       isDeletion: this.isDeletion(row),
       offset: page.getUint16(at + offsets.offset, true),

@@ -2,16 +2,17 @@
  * All kept versions of all keys. The index of keys and revisions lies in memory, what was written
  * lies in the engine by revision. Writes belong to the next revision until `endRevision`.
  */
-import { assert, emptyBytes, latin1FromBytes, passing, type Work } from "@pyralog/chain/base";
+import { assert, emptyBytes, passing, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
-import { KeyHistory, type Version } from "./key-history.ts";
-import { endless, isSingle, spanFromName, type KeyRange } from "./key-range.ts";
-import { SortedEntries } from "./sorted-entries.ts";
+import type { KeyHistory, Version } from "./key-history.ts";
+import { KeyIndex } from "./key-index.ts";
+import { endless, isSingle, nameFromSpan, spanFromName, type KeyRange } from "./key-range.ts";
+import { countRecords, StoredRecord } from "./stored-record.ts";
 import { versionKeyBytes } from "./table-keys.ts";
 import { VersionBlocks, type CommittedValues } from "./version-blocks.ts";
-import { headerBytes, recordsIn, spanOf, type Place, type Put } from "./version-records.ts";
-import { noRow, VersionRows, type VersionRow } from "./version-rows.ts";
+import { spanOf, type Place, type Put } from "./version-records.ts";
+import { noRow, type VersionRow } from "./version-rows.ts";
 
 /** Of the versions that were read last, so many are kept, unless they are larger. */
 const readCount = 1024;
@@ -21,14 +22,12 @@ const readBytesMax = 4096;
 export const keysPerStep = 32;
 
 const noValue = spanOf(emptyBytes);
-const oneMore = (count: number): number => count + 1;
 
 export class Versions {
   readonly #blocks: VersionBlocks;
-  readonly #rows = new VersionRows<KeyHistory>();
-  readonly #index = new SortedEntries<KeyHistory>();
-  /** The same again: a key is asked for by its name far more often than by its place. */
-  readonly #histories = new Map<string, KeyHistory>();
+  readonly #keys = new KeyIndex();
+  readonly #rows = this.#keys.rows;
+  readonly #index = this.#keys.sorted;
   /** The rows of all versions since the compacted revision, in order: what watches read. */
   #log = new Int32Array(1024);
   #logged = 0;
@@ -113,7 +112,7 @@ export class Versions {
   }
 
   history(key: string): KeyHistory | undefined {
-    return this.#histories.get(key);
+    return this.#keys.find(key);
   }
 
   /**
@@ -122,12 +121,13 @@ export class Versions {
    */
   *batches(range: KeyRange, isReversed = false): Generator<readonly KeyHistory[], undefined> {
     if (isSingle(range)) {
-      const history = this.#histories.get(range.from);
+      const history = this.#keys.find(range.from);
       if (history !== undefined) yield [history];
       return;
     }
     for (let left = range; ;) {
-      const batch = this.#index[isReversed ? "last" : "first"](left, keysPerStep);
+      const numbers = this.#index[isReversed ? "last" : "first"](left, keysPerStep);
+      const batch = numbers.map((number) => this.#keys.historyOf(number));
       const key = batch.at(-1)?.key;
       if (key === undefined) return;
       yield batch;
@@ -138,7 +138,7 @@ export class Versions {
   /** How many keys of the range existed at a complete revision. */
   countAt(range: KeyRange, revision: number): Work<number> {
     const place = { main: revision + 1, sub: 0 };
-    const isCounted = (history: KeyHistory): boolean => history.rowBefore(place) !== noRow;
+    const isCounted = (number: number): boolean => this.#keys.historyOf(number).rowBefore(place) !== noRow;
     return this.#index.countPast(range, { revision, isCounted });
   }
 
@@ -179,7 +179,7 @@ export class Versions {
 
   /** `name` is the key as a text, which whoever writes it has made already. */
   put(name: string, put: Put): void {
-    const history = this.#setCount(name, oneMore);
+    const history = this.#setCount(name);
     if (history.count === 1) history.created = this.#revision + 1;
     this.#write(history, put);
   }
@@ -188,7 +188,7 @@ export class Versions {
   delete(history: KeyHistory): void {
     history.count = 0;
     history.created = 0;
-    this.#index.recount(history);
+    this.#index.recount(history.number);
     this.#write(history, { key: spanFromName(history.key), value: noValue, lease: 0n });
   }
 
@@ -253,20 +253,21 @@ export class Versions {
     return false;
   }
 
-  /** One entry of the table; they come in the order of revisions, after `restore`. */
-  load(key: Uint8Array, entry: Uint8Array): readonly etcd.KeyValue[] {
-    const records = [...recordsIn(entry)];
-    const block = this.#blocks.load(key, records.length);
-    return records.map(({ main, sub, record: whole }) => {
-      const encoded = whole.subarray(headerBytes);
-      const record = etcd.keyValueWire.decode(encoded);
-      const history = this.#setCount(latin1FromBytes(record.key), () => Number(record.version));
-      history.created = Number(record.createRevision);
-      const bytes = encoded.length + versionKeyBytes;
-      const offset = whole.byteOffset - entry.byteOffset;
-      this.#add({ history, main, sub, isDeletion: !history.isCounted, bytes, block, offset });
-      return record;
-    });
+  /**
+   * One entry of the table; they come in the order of revisions, after `restore`. `visit` gets each
+   * version's key, and fields that are good until it returns.
+   */
+  load([key, entry]: readonly [Uint8Array, Uint8Array], visit: (name: string, record: StoredRecord) => void): void {
+    const block = this.#blocks.load(key, countRecords(entry));
+    for (const record = new StoredRecord(entry); record.next(); ) {
+      const { main, sub, offset, version } = record;
+      const name = nameFromSpan(record.key);
+      const history = this.#setCount(name, version);
+      history.created = record.createRevision;
+      const bytes = record.length + versionKeyBytes;
+      this.#add({ history, main, sub, isDeletion: version === 0, bytes, block, offset });
+      visit(history.key, record);
+    }
   }
 
   restore(state: {
@@ -291,21 +292,14 @@ export class Versions {
     return this.#rows.countUntil(this.#log.subarray(0, this.#logged), revision - 1);
   }
 
-  /** A new key enters the index with its count, so that its place is looked for once. */
-  #setCount(key: string, next: (count: number) => number): KeyHistory {
-    const known = this.#histories.get(key);
-    const history = known ?? this.#createHistory(key);
-    const { isCounted } = history;
-    history.count = next(history.count);
-    if (known === undefined) {
-      this.#histories.set(key, history);
-      this.#index.insert(history);
-    } else if (history.isCounted !== isCounted) this.#index.recount(history);
+  /** Without a count, the key's own goes up by one. */
+  #setCount(key: string, count?: number): KeyHistory {
+    const history = this.#keys.find(key);
+    if (history === undefined) return this.#keys.add(key, count ?? 1);
+    const before = history.count;
+    history.count = count ?? before + 1;
+    if ((before === 0) !== (history.count === 0)) this.#index.recount(history.number);
     return history;
-  }
-
-  #createHistory(key: string): KeyHistory {
-    return this.#rows.histories.add((number) => new KeyHistory(key, { all: this.#rows, number }));
   }
 
   #write(history: KeyHistory, { key, value, lease }: Put): void {
@@ -343,9 +337,7 @@ export class Versions {
       this.#read.delete(row);
     }
     if (history.newest !== undefined) return rows.length;
-    this.#index.remove(history.key);
-    this.#histories.delete(history.key);
-    this.#rows.histories.remove(history);
+    this.#keys.remove(history);
     return rows.length;
   }
 }

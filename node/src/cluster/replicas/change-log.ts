@@ -7,7 +7,6 @@ import {
   bytesFromLatin1,
   concatBytes,
   equalBytes,
-  latin1FromBytes,
   type Work,
 } from "@pyralog/chain/base";
 import { bool, bytes, etcd, message, safeUint64, type MessageValue } from "@pyralog/chain/codec";
@@ -106,12 +105,10 @@ export class ChangeLog {
   load(tableKey: Uint8Array, value: Uint8Array): void {
     const key = tableKey.subarray(replicaKeyPrefix.length);
     if (equalBytes(key, stateKey)) return this.#versions.restore(decodeState(value));
-    for (const record of this.#versions.load(key, value)) {
-      const name = latin1FromBytes(record.key);
+    this.#versions.load([key, value], (name, record) => {
       this.#tombstones.delete(name);
-      if (!recordWire.decode(record.value).isTombstone) continue;
-      this.#tombstones.set(name, Number(record.modRevision));
-    }
+      if (recordWire.decode(record.value).isTombstone) this.#tombstones.set(name, record.main);
+    });
   }
 
   loaded(): void {
