@@ -3,7 +3,7 @@
  * its length in four bytes, and the message.
  */
 import { gunzipSync } from "node:zlib";
-import { concatBytes } from "@pyralog/chain/base";
+import { concatBytes, passing } from "@pyralog/chain/base";
 import { GrpcError } from "./status.ts";
 
 const prefixBytes = 5;
@@ -126,7 +126,7 @@ export function prefixOf({ length }: Uint8Array, { isCompressed }: Framing): Uin
 
 /** A message as it travels. */
 export function framed(message: Uint8Array, framing: Framing = {}): Uint8Array {
-  const frame = new Uint8Array(prefixBytes + message.length);
+  const frame = passing.take(prefixBytes + message.length);
   frame.set(prefixOf(message, framing));
   frame.set(message, prefixBytes);
   return frame;

@@ -133,7 +133,7 @@ export class Reader {
 
   /** An unsigned varint of at most 64 bits. */
   uint64(): bigint {
-    const small = this.#varintSmall();
+    const small = this.#varintSmall() ?? this.#varintOfEight();
     if (small !== undefined) return BigInt(small);
     let value = 0n;
     for (let index = 0; index < 10; index++) {

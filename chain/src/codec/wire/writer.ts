@@ -48,13 +48,18 @@ export class Writer {
       this.uint32(Number(value));
       return;
     }
-    let rest = BigInt.asUintN(64, value);
-    this.#reserve(10);
-    while (rest >= 0x80n) {
-      this.#bytes[this.#position++] = Number(rest & 0x7fn) | 0x80;
-      rest >>= 7n;
+    // Two numbers of 28 and 36 bits: each step on a bigint would allocate.
+    const whole = BigInt.asUintN(64, value);
+    const [low, high] = [Number(whole & 0xfffffffn), Number(whole >> 28n)];
+    if (high === 0) {
+      this.uint32(low);
+      return;
     }
-    this.#bytes[this.#position++] = Number(rest);
+    this.#reserve(4);
+    for (let shift = 0; shift < 28; shift += 7) {
+      this.#bytes[this.#position++] = (low >> shift) | 0x80;
+    }
+    this.uint32(high);
   }
 
   fixed64(value: bigint): void {

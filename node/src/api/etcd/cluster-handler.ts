@@ -108,8 +108,8 @@ export class ClusterHandler {
     return valueOf(await inTime(this.backend.propose(request)));
   }
 
-  async readBarrier(read?: Parameters<ClusterBackend["readBarrier"]>[0]): Promise<void> {
-    await inTime(this.backend.readBarrier(read));
+  readBarrier(read?: Parameters<ClusterBackend["readBarrier"]>[0]): Promise<void> {
+    return inTime(this.backend.readBarrier(read));
   }
 
   /** The revision is the present one unless the answer is of another. */

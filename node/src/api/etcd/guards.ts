@@ -52,7 +52,8 @@ function checked(
       ...method,
       isRepeatable: repeatable[path],
       answer: async (request, caller) => {
-        await check(caller);
+        const barrier = check(caller);
+        if (barrier !== undefined) await barrier;
         return await method.answer(request, caller);
       },
     };

@@ -20,7 +20,17 @@ export class Patience {
       const one: Waiting = { endMs, giveUp: () => reject(new ClusterError(code)) };
       this.#waiting.add(one);
       if (!this.#isTimed) this.#look();
-      work.finally(() => this.#waiting.delete(one)).then(resolve, reject);
+      // `finally` would make three more promises for each call.
+      work.then(
+        (value) => {
+          this.#waiting.delete(one);
+          return resolve(value);
+        },
+        (error: unknown) => {
+          this.#waiting.delete(one);
+          reject(error);
+        },
+      );
     });
   }
 

@@ -98,6 +98,10 @@ export class Group {
     return this.#raft.status();
   }
 
+  get summary(): Pick<Status, "lead" | "hardState"> {
+    return this.#raft.summary();
+  }
+
   /** The log as Raft reads it. */
   get storage(): MemoryStorage {
     return this.#storage;

@@ -55,7 +55,7 @@ export class Links {
   send(to: number, message: Partial<PeerMessage>): boolean {
     const speaker = this.#heard?.member === to ? this.#heard.peer : undefined;
     const members = this.#members();
-    const peer = members.list().length === 0 ? speaker : members.nodeOf(to);
+    const peer = members.size === 0 ? speaker : members.nodeOf(to);
     return peer !== undefined && this.sendTo(peer, message);
   }
 

@@ -209,16 +209,16 @@ export class ClusterMember implements ClusterBackend {
   header(): ClusterHeader {
     const { id } = this.#options;
     const { clusterId } = this.#state;
-    return { clusterId, memberId: BigInt(id), raftTerm: BigInt(this.#group.status.hardState.term) };
+    return { clusterId, memberId: BigInt(id), raftTerm: BigInt(this.#group.summary.hardState.term) };
   }
 
   status(): ClusterStatus {
-    const { lead, hardState, id } = this.#group.status;
+    const { lead, hardState } = this.#group.summary;
     return {
       leader: BigInt(lead),
       raftIndex: BigInt(hardState.commit),
       raftAppliedIndex: BigInt(this.#state.place.index),
-      isLearner: this.#state.confState.learners.includes(id),
+      isLearner: this.#state.confState.learners.includes(this.#options.id),
       quotaBytes: BigInt(this.#options.quotaBytes),
     };
   }
@@ -323,7 +323,7 @@ export class ClusterMember implements ClusterBackend {
   #received(peer: PeerId, bytes: Uint8Array): void {
     const { group, raft, question, answer } = peerMessageWire.decode(bytes);
     // A member that joins knows nobody yet.
-    const isJoining = this.members().length === 0;
+    const isJoining = this.#state.members.size === 0;
     for (const message of raft) {
       if (isJoining) this.#links.heard(message.from, peer);
       if (isJoining || this.#state.members.nodeOf(message.from) === peer) {

@@ -41,9 +41,15 @@ export function clusterIdOf(founders: Members): bigint {
 
 export class Members {
   readonly #members = new Map<number, etcd.Member>();
+  /** Asked for with every Raft message. */
+  readonly #nodes = new Map<number, string | undefined>();
 
   constructor(members: readonly etcd.Member[]) {
     for (const member of members) this.set(member);
+  }
+
+  get size(): number {
+    return this.#members.size;
   }
 
   /** In the order of their numbers. */
@@ -53,7 +59,7 @@ export class Members {
 
   /** The node behind a member, as it is known on the wire. */
   nodeOf(id: number): string | undefined {
-    return peerFromUrl(this.get(id)?.peerUrls[0] ?? "")?.node;
+    return this.#nodes.get(id);
   }
 
   get(id: number): etcd.Member | undefined {
@@ -62,9 +68,11 @@ export class Members {
 
   set(member: etcd.Member): void {
     this.#members.set(Number(member.id), member);
+    this.#nodes.set(Number(member.id), peerFromUrl(member.peerUrls[0] ?? "")?.node);
   }
 
   remove(id: number): void {
     this.#members.delete(id);
+    this.#nodes.delete(id);
   }
 }

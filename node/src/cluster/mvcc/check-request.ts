@@ -42,9 +42,12 @@ export function checkRequestBytes(
   return refuseIf(length > bytesMax, "REQUEST_TOO_LARGE");
 }
 
+const sortOrders: ReadonlySet<number> = new Set(Object.values(etcd.sortOrder));
+const sortTargets: ReadonlySet<number> = new Set(Object.values(etcd.sortTarget));
+
 export function checkRangeRequest(request: etcd.RangeRequest): ClusterError | undefined {
   const { key, sortOrder, sortTarget } = request;
-  const isSortable = isIn(etcd.sortOrder, sortOrder) && isIn(etcd.sortTarget, sortTarget);
+  const isSortable = sortOrders.has(sortOrder) && sortTargets.has(sortTarget);
   return refuseIf(key.length === 0, "KEY_EMPTY") ?? refuseIf(!isSortable, "SORT_OPTION_INVALID");
 }
 
@@ -153,10 +156,6 @@ function addPuts({ puts, deletions }: Writes, added: ReadonlySet<string>): boole
     puts.add(key);
   }
   return true;
-}
-
-function isIn(names: Readonly<Record<string, number>>, value: number): boolean {
-  return Object.values(names).includes(value);
 }
 
 function refuseIf(isRefused: boolean, code: ClusterErrorCode): ClusterError | undefined {

@@ -191,7 +191,7 @@ function* matches(
   }
 }
 
-function isFiltered(request: etcd.RangeRequest): boolean {
+export function isFiltered(request: etcd.RangeRequest): boolean {
   const { minModRevision, maxModRevision, minCreateRevision, maxCreateRevision } = request;
   return (minModRevision | maxModRevision | minCreateRevision | maxCreateRevision) !== 0n;
 }

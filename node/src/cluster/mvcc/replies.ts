@@ -43,6 +43,19 @@ const bytesPerStep = 64 * 1024;
 /** Shared by all replies: none leaves anything in it while it pauses. */
 const writer = new Writer();
 
+/** The RangeResponse with one version, or none: the same bytes that `ReplyEncoder` gives. */
+export function encodeOne(record: Uint8Array | undefined, header: Header): Uint8Array {
+  const wire = etcd.rangeResponseWire;
+  writer.clear();
+  wire.write(writer, { header, kvs: [], more: false, count: 0n });
+  if (record !== undefined) {
+    writer.uint32(8 * fields.kvs + lengthDelimited);
+    writer.bytes(record);
+    wire.write(writer, { header: undefined, kvs: [], more: false, count: 1n });
+  }
+  return writer.finish();
+}
+
 export class ReplyEncoder {
   readonly #versions: Versions;
   readonly #chunks: Uint8Array[] = [];

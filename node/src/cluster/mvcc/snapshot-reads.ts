@@ -2,13 +2,14 @@
  * Long reads of one machine. Each sees one revision while writes and compactions go on, and returns
  * its response encoded. Whoever begins one must run it to its end, or throw into it.
  */
-import { finish, type Work } from "@pyralog/chain/base";
+import { finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import type { etcd, Message } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
 import type { Keyspace } from "./key-values.ts";
-import { checkRevision, createRead, withCount, type CountedRead } from "./read-range.ts";
-import { ReplyEncoder, type Reply } from "./replies.ts";
+import { checkRevision, createRead, isFiltered, withCount, type CountedRead } from "./read-range.ts";
+import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
 import { transact } from "./transaction.ts";
+import { noRow } from "./version-rows.ts";
 
 /** @throws ClusterError from any of its steps */
 type Encoding = Work<Uint8Array>;
@@ -50,6 +51,16 @@ export class SnapshotReads {
   /** A RangeResponse. */
   range(request: etcd.RangeRequest, header: Header): Encoding {
     return this.deferred({ kind: "range", read: this.#readOf(request) })(header);
+  }
+
+  /** The response to the usual read, of one whole key at present; undefined for any other. */
+  single(request: etcd.RangeRequest, header: Header): Uint8Array | undefined {
+    const { key, rangeEnd, revision, keysOnly, countOnly } = request;
+    const isUsual = rangeEnd.length === 0 && revision === 0n && !keysOnly && !countOnly;
+    if (!isUsual || isFiltered(request) || this.#isClosed) return undefined;
+    const { versions } = this.#keyspace;
+    const row = versions.history(latin1FromBytes(key))?.rowBefore(versions.committed) ?? noRow;
+    return encodeOne(row === noRow ? undefined : versions.encoded(row), header);
   }
 
   /** A BulkReadReplies. */

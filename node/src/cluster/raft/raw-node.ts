@@ -250,6 +250,12 @@ export class RawNode {
     for (const message of messages) step(this.#raft, message);
   }
 
+  /** What each client request needs of the status, without its copy of the progress. */
+  summary(): Pick<Status, "lead" | "hardState"> {
+    const { lead, hardState } = this.#raft;
+    return { lead, hardState };
+  }
+
   status(): Status {
     const { id, hardState, lead, role, transferee, log, tracker } = this.#raft;
     const progress = role === "leader" ? new Map(tracker.progress) : new Map<number, Progress>();

@@ -48,6 +48,13 @@ function assertSame(cluster: Cluster, naive: NaiveStore): void {
   for (let at = Math.max(1, naive.compacted); at <= revision; at++) {
     assert.deepEqual(found(cluster, aRange(["a", "\0"], { revision: BigInt(at) })), naive.at(at));
   }
+  // The short path for one key answers with the same bytes as the general one.
+  const header = { clusterId: 2n ** 63n, memberId: 1n, revision: BigInt(revision), raftTerm: 1n };
+  for (const key of ["a", "b", "c", "missing"]) {
+    const request = aRange([key, ""]);
+    const general = finish(machine.reads.range(request, header));
+    assert.deepEqual(machine.reads.single(request, header), general);
+  }
   for (const lease of [1, 2]) {
     const keys = machine.leases.keysOf(BigInt(lease)).map((key) => textFromBytes(key));
     assert.deepEqual(keys, naive.keysOfLease(lease));

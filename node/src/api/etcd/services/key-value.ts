@@ -81,7 +81,8 @@ async function range(
     if (response !== undefined) return response;
   }
   door.assertAllowed({ range: request }, caller);
-  return inSlices(door.backend.machine.reads.range(request, door.header()), caller);
+  const [{ reads }, header] = [door.backend.machine, door.header()];
+  return reads.single(request, header) ?? inSlices(reads.range(request, header), caller);
 }
 
 /** One that writes nothing needs no place in the log. */
