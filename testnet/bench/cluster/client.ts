@@ -8,6 +8,7 @@ export interface Calls {
   readonly count: number;
   /** Framed by `framed`. */
   readonly request: (index: number) => Uint8Array;
+  readonly inFlight?: number;
 }
 
 /** Calls under way at once. */
@@ -28,12 +29,12 @@ export class Client {
   }
 
   /** Each with one request and one answer. */
-  async callAll({ path, count, request }: Calls): Promise<void> {
+  async callAll({ path, count, request, inFlight = callsMax }: Calls): Promise<void> {
     let next = 0;
     const work = async (): Promise<void> => {
       while (next < count) await this.#callAgain(path, request(next++));
     };
-    await Promise.all(Array.from({ length: callsMax }, work));
+    await Promise.all(Array.from({ length: inFlight }, work));
   }
 
   open(path: string): ClientHttp2Stream {

@@ -36,12 +36,17 @@ const putOf = (index: number): etcd.PutRequest => ({
 });
 
 let newKeysCount = 0;
+/** Far longer than any engine's compression window. */
+const noise = randomBytes(4 * 1024 * 1024);
 /** A key that no store has yet, with a value that no engine can pack. */
-const newPut = (): etcd.PutRequest => ({
-  ...etcd.putRequestWire.empty(),
-  key: bytesFromText(`new/${String(newKeysCount++).padStart(10, "0")}`),
-  value: randomBytes(value.length),
-});
+function newPut(): etcd.PutRequest {
+  const start = (newKeysCount * value.length) % (noise.length - value.length);
+  return {
+    ...etcd.putRequestWire.empty(),
+    key: bytesFromText(`new/${String(newKeysCount++).padStart(10, "0")}`),
+    value: noise.subarray(start, start + value.length),
+  };
+}
 
 const knownPuts = Array.from({ length: keysCount }, (_, index) => putOf(index));
 const putFrames = knownPuts.map((put) => framed(etcd.putRequestWire.encode(put)));
@@ -51,6 +56,22 @@ export const puts: Load = unary({
   count: 2_000,
   frames: putFrames,
 });
+
+/** The milliseconds that each put takes, one at a time and at each member in turn. */
+export async function timePuts(client: Client, count: number): Promise<readonly number[]> {
+  const times: number[] = [];
+  for (const frame of putFrames.slice(0, count)) {
+    const startMs = performance.now();
+    await client.callAll({
+      path: "/etcdserverpb.KV/Put",
+      count: 1,
+      inFlight: 1,
+      request: () => frame,
+    });
+    times.push(performance.now() - startMs);
+  }
+  return times;
+}
 
 /** What a single call costs before it does anything. */
 export const emptyCalls: Load = unary({

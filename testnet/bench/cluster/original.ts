@@ -42,7 +42,7 @@ export async function startOriginal(options: {
   readonly program: string;
   readonly basePort: number;
   readonly members: number;
-}): Promise<Side> {
+}): Promise<Side & { readonly restart: () => Promise<readonly number[]> }> {
   const { program } = options;
   const home = mkdtempSync(join(tmpdir(), "pyralog-bench-etcd-"));
   const members = Array.from({ length: options.members }, (_, index): Member => {
@@ -50,9 +50,17 @@ export async function startOriginal(options: {
     const [clientUrl, peerUrl] = [`http://127.0.0.1:${port}`, `http://127.0.0.1:${port + 1}`];
     return { name: `m${index}`, clientUrl, peerUrl };
   });
-  const children = members.map((member) => startMember(member, { program, members, home }));
+  const startAll = (): readonly ChildProcess[] =>
+    members.map((member) => startMember(member, { program, members, home }));
+  let children = startAll();
+  /** After an orderly stop. Returns the new process ids at once. */
+  const restart = async (): Promise<readonly number[]> => {
+    await Promise.all(children.map((child) => end(child, "SIGTERM")));
+    children = startAll();
+    return children.flatMap(({ pid }) => pid ?? []);
+  };
   const stop = async (): Promise<void> => {
-    await Promise.all(children.map(end));
+    await Promise.all(children.map((child) => end(child, "SIGKILL")));
     rmSync(home, { recursive: true, force: true });
   };
   for (let attempt = 0; attempt < attemptsMax; attempt++) {
@@ -60,7 +68,7 @@ export async function startOriginal(options: {
     if (healthy.every(Boolean)) {
       const pids = children.flatMap(({ pid }) => pid ?? []);
       const client = new Client(members.map(({ clientUrl }) => clientUrl));
-      return { pids, client, stop };
+      return { pids, client, stop, restart };
     }
     await sleep(pauseMs);
   }
@@ -90,14 +98,14 @@ function startMember(
   return spawn(program, flags, { stdio: "ignore" });
 }
 
-function end(child: ChildProcess): Promise<void> {
+export function end(child: ChildProcess, signal: NodeJS.Signals): Promise<void> {
   return new Promise((resolve) => {
     if (child.exitCode !== null || child.signalCode !== null) {
       resolve();
       return;
     }
     child.once("exit", () => resolve());
-    child.kill("SIGKILL");
+    child.kill(signal);
   });
 }
 

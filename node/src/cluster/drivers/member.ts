@@ -209,7 +209,11 @@ export class ClusterMember implements ClusterBackend {
   header(): ClusterHeader {
     const { id } = this.#options;
     const { clusterId } = this.#state;
-    return { clusterId, memberId: BigInt(id), raftTerm: BigInt(this.#group.summary.hardState.term) };
+    return {
+      clusterId,
+      memberId: BigInt(id),
+      raftTerm: BigInt(this.#group.summary.hardState.term),
+    };
   }
 
   status(): ClusterStatus {

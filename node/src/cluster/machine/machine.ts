@@ -3,14 +3,7 @@
  * committed entries one after the other and answers each; it knows no clock, disk or wire. What is
  * newer than the last checkpoint lies in memory, and the log brings it back after a crash.
  */
-import {
-  assert,
-  finish,
-  ok,
-  refused,
-  type Result,
-  type Work,
-} from "@pyralog/chain/base";
+import { assert, finish, ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { CrossClusterState, type ExternalKeys } from "./cross-cluster/cross-cluster-state.ts";

@@ -25,7 +25,8 @@ export class KeyIndex implements HistoryStore {
   find(name: string): KeyHistory | undefined {
     const slot = this.#slotOf(name);
     const cached = this.#found[slot] ?? 0;
-    if (this.columns.length > 0 && this.columns.isNamed(cached, name)) return this.historyOf(cached);
+    if (this.columns.length > 0 && this.columns.isNamed(cached, name))
+      return this.historyOf(cached);
     const number = this.sorted.find(name);
     if (number === undefined) return undefined;
     if (2 * this.columns.length <= this.#found.length) this.#found[slot] = number;
@@ -49,7 +50,8 @@ export class KeyIndex implements HistoryStore {
   /** FNV-1a, with its high bits folded in. */
   #slotOf(name: string): number {
     let hash = 0x81_1c_9d_c5 | 0;
-    for (let at = 0; at < name.length; at++) hash = Math.imul(hash ^ name.charCodeAt(at), 0x1_00_01_93);
+    for (let at = 0; at < name.length; at++)
+      hash = Math.imul(hash ^ name.charCodeAt(at), 0x1_00_01_93);
     return (hash ^ (hash >>> 15)) & (this.#found.length - 1);
   }
 }

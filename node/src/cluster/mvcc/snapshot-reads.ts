@@ -6,7 +6,13 @@ import { finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import type { etcd, Message } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
 import type { Keyspace } from "./key-values.ts";
-import { checkRevision, createRead, isFiltered, withCount, type CountedRead } from "./read-range.ts";
+import {
+  checkRevision,
+  createRead,
+  isFiltered,
+  withCount,
+  type CountedRead,
+} from "./read-range.ts";
 import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
 import { transact } from "./transaction.ts";
 import { noRow } from "./version-rows.ts";

@@ -65,7 +65,9 @@ export class StoredRecord {
     this.#valueEnd = this.#at += valueBytes;
     const isLeased = this.#at < end && this.#block[this.#at] === tags.lease;
     assert(isLeased || this.#at === end, "a version's fields stand in their order");
-    this.lease = isLeased ? etcd.keyValueWire.decode(this.#block.subarray(this.#at, end)).lease : 0n;
+    this.lease = isLeased
+      ? etcd.keyValueWire.decode(this.#block.subarray(this.#at, end)).lease
+      : 0n;
     this.#at = end;
     return true;
   }

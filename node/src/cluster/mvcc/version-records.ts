@@ -26,7 +26,14 @@ export interface Written extends Place, Put {
 export const headerBytes = 16;
 /** Of a KeyValue: six tags, each with a length or a number. */
 const fieldsBytesMax = 6 * (1 + 10);
-export const tags = { key: 10, createRevision: 16, modRevision: 24, version: 32, value: 42, lease: 48 } as const;
+export const tags = {
+  key: 10,
+  createRevision: 16,
+  modRevision: 24,
+  version: 32,
+  value: 42,
+  lease: 48,
+} as const;
 const high = 0x1_0000_0000;
 /** Up to here a loop copies in less time than it takes to make a view. */
 const loopBytesMax = 192;

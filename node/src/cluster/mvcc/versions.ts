@@ -138,7 +138,8 @@ export class Versions {
   /** How many keys of the range existed at a complete revision. */
   countAt(range: KeyRange, revision: number): Work<number> {
     const place = { main: revision + 1, sub: 0 };
-    const isCounted = (number: number): boolean => this.#keys.historyOf(number).rowBefore(place) !== noRow;
+    const isCounted = (number: number): boolean =>
+      this.#keys.historyOf(number).rowBefore(place) !== noRow;
     return this.#index.countPast(range, { revision, isCounted });
   }
 
@@ -257,9 +258,12 @@ export class Versions {
    * One entry of the table; they come in the order of revisions, after `restore`. `visit` gets each
    * version's key, and fields that are good until it returns.
    */
-  load([key, entry]: readonly [Uint8Array, Uint8Array], visit: (name: string, record: StoredRecord) => void): void {
+  load(
+    [key, entry]: readonly [Uint8Array, Uint8Array],
+    visit: (name: string, record: StoredRecord) => void,
+  ): void {
     const block = this.#blocks.load(key, countRecords(entry));
-    for (const record = new StoredRecord(entry); record.next(); ) {
+    for (const record = new StoredRecord(entry); record.next();) {
       const { main, sub, offset, version } = record;
       const name = nameFromSpan(record.key);
       const history = this.#setCount(name, version);

@@ -3,12 +3,7 @@
  * change log that peers follow: a revision there is a position here. So a slow peer costs no queue,
  * and the compactions of clients do not concern it.
  */
-import {
-  bytesFromLatin1,
-  concatBytes,
-  equalBytes,
-  type Work,
-} from "@pyralog/chain/base";
+import { bytesFromLatin1, concatBytes, equalBytes, type Work } from "@pyralog/chain/base";
 import { bool, bytes, etcd, message, safeUint64, type MessageValue } from "@pyralog/chain/codec";
 import {
   fingerprintOf,
