@@ -12,6 +12,8 @@ export interface TableOptions {
   readonly isCached?: boolean;
   /** What the engine gathers for one file: the fewer files, the less often it merges them. */
   readonly bufferBytes?: number;
+  /** The caller reads every entry before it uses any, which verifies them, so opening need not. */
+  readonly isLoadedWhole?: boolean;
   /** Told what takes long: carrying an old table over. */
   readonly log?: Log;
 }
@@ -23,7 +25,7 @@ const readOverMsMax = 2_000;
 const openHere = new Set<string>();
 
 export async function openTable(path: string, options: TableOptions = {}): Promise<Table> {
-  const { log, ...ofTable } = options;
+  const { log, isLoadedWhole = false, ...ofTable } = options;
   const whole = resolve(path);
   if (openHere.has(whole)) throw new PortError({ code: "LOCKED", facts: { path } });
   openHere.add(whole);
@@ -35,7 +37,7 @@ export async function openTable(path: string, options: TableOptions = {}): Promi
     const table = new RocksTable({ engine, path: whole, closed, ...ofTable });
     try {
       await removeUnfinished(whole);
-      await table.readOver(readOverMsMax);
+      if (!isLoadedWhole) await table.readOver(readOverMsMax);
     } catch (error) {
       await table.close();
       throw error;

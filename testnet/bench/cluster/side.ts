@@ -18,10 +18,7 @@ const idleMsDefault = 4_000;
  * Microseconds for each operation, without what the nodes use when nobody asks. That is measured
  * right before: on a machine that others use as well, it differs from one minute to the next.
  */
-export async function measureCpu(
-  { pids, client }: Side,
-  load: Load & { readonly idleMs?: number },
-): Promise<number> {
+export async function measureCpu({ pids, client }: Side, load: Load): Promise<number> {
   const idle = await used(pids, () => sleep(load.idleMs ?? idleMsDefault));
   const { micros, ms } = await used(pids, () => load.run(client, load.count));
   return (micros - (idle.micros / idle.ms) * ms) / load.count;

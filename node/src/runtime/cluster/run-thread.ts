@@ -44,8 +44,8 @@ export interface ThreadWorld {
   readonly openDisk: (root: string) => Promise<Disk>;
 }
 
-/** RocksDB's own default, four times that of its package. */
-const bufferBytes = 64 * 1024 * 1024;
+/** Ingest holds two such buffers. Smaller ones make RocksDB merge its files more often. */
+const bufferBytes = 32 * 1024 * 1024;
 const metricsEveryMs = 1_000;
 
 const tell = (news: ClusterEvent): void => parentPort?.postMessage(news);
@@ -69,7 +69,8 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     else if (call.kind === "key") tell(answerRead(call, member));
     else chain.hear(call);
   });
-  const table = await openTable(`${directory}/data.db`, { log, bufferBytes });
+  const tableOptions = { log, bufferBytes, isLoadedWhole: true };
+  const table = await openTable(`${directory}/data.db`, tableOptions);
   const member = await createMember(order, { ...world, table, links });
   await member.start();
   watchMembers(member, (view) => tell({ kind: "members", view }));
