@@ -7,7 +7,12 @@ import { bytesFromText } from "@pyralog/chain/base";
 import * as tree from "@pyralog/circuits/commitments";
 import { fieldOrder } from "@pyralog/circuits/notes";
 import { encryptState } from "@pyralog/circuits/private-state";
-import { compileCached, readConstraints, readCustomCircuit } from "@pyralog/circuits/prover";
+import {
+  compileCached,
+  describeCircuit,
+  readConstraints,
+  readCustomCircuit,
+} from "@pyralog/circuits/prover";
 import { Calculator } from "../../../../circuits/test/prover/calculator.ts";
 import { brokenConstraints, freeSignals } from "../../../../circuits/test/prover/free-signals.ts";
 
@@ -118,5 +123,20 @@ describe("the example circuit", function () {
     for (const change of borrower) assert.ok(!isProvable(creditInput(1, change)));
     for (const change of lender) assert.ok(!isProvable(creditInput(0, change)));
     assert.ok(!isProvable(creditInput(2, {})));
+  });
+});
+
+describe("a circuit that does not compile", function () {
+  this.timeout(60_000);
+
+  it("is refused with the compiler's report", async () => {
+    const main = `pragma circom 2.0.0;
+      template Cube() { signal input x; signal output y <== x * x * x; }
+      component main = Cube();`;
+    const circuit = { name: "custom", sources: new Map([["main.circom", main]]) } as const;
+    await assert.rejects(describeCircuit(circuit), {
+      code: "CIRCUIT_INVALID",
+      message: /quadratic/,
+    });
   });
 });

@@ -38,7 +38,10 @@ export async function setUp(context: Context, file: string): Promise<LocalCircui
   const circuit = prover.readCustomCircuit(file);
   const signals = await prover.describeCircuit(circuit, options).catch((error: unknown) => {
     if (!(error instanceof prover.ProverError) || error.code !== "CIRCUIT_INVALID") throw error;
-    const message = error.message.replaceAll("main.circom", basename(file));
+    // The compiler's report has many lines, and an error's message only one.
+    const report = error.message.replaceAll("main.circom", basename(file));
+    context.output.say(report.slice(report.indexOf("\n") + 1));
+    const message = `${file} does not compile: ${/^error.*/m.exec(report)?.[0] ?? "see above"}`;
     throw new ChainError({ code: error.code, message });
   });
   const { path, verificationKeyJson } = await prover.setUpCircuit(circuit, options);

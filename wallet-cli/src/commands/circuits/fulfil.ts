@@ -43,7 +43,7 @@ export async function fulfilRequest(
   const list = signals.slice(0, names.length).map(String);
   const claim = { prover: actor.address, requestId, part: part.at, outputs: list, proof };
   const messages = [{ typeUrl: `/${fulfilWire.name}`, value: fulfilWire.encode(claim) }];
-  const shown = "the outputs and your address, but no private input";
+  const shown = "your address, the outputs";
   const found = await act(context, { actor, messages, shown, isAnsweredLater: true });
   if (found === undefined) return;
   const [earned, outputs] = [jsonOf(BigInt(part.bounty), actor.chain), named(names, list)];

@@ -23,7 +23,7 @@ interface Step {
 }
 
 const typeUrl = `/${callWire.name}`;
-const shown = "that you called this instance, but neither the input nor the state";
+const shown = "your address, the instance, its encrypted state";
 
 export async function callInstance(
   outer: Context,

@@ -55,7 +55,7 @@ export async function createInstance(
   const state = encryptState({ key, nonce: party.randomField(), fields });
   const value = createWire.encode({ ...terms, envelopes, state });
   const messages = [{ typeUrl: `/${createWire.name}`, value }];
-  const shown = "the circuit and the parties, but not the state";
+  const shown = "the circuit, the parties, the encrypted state";
   const found = await act(context, { actor, messages, shown, isAnsweredLater: true });
   if (found === undefined) return;
   const id = idIn(found, "instance_id");
