@@ -13,6 +13,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["network", () => import("./network.ts")],
   ["peers", () => import("./peers.ts")],
   ["validator", () => import("./validator.ts")],
+  ["engines", () => import("./engines.ts")],
   ["queries", () => import("./queries.ts")],
   ["cluster", () => import("./cluster.ts")],
   ["calls", () => import("./calls.ts")],
