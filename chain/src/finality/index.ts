@@ -3,6 +3,7 @@
  * header hash and to the signers of the next checkpoint. This is the format and its verification,
  * with the BLS library passed in; the `checkpoints` module collects the signatures.
  */
+export { absenceFromLog } from "./absence.ts";
 export {
   checkpointSignBytes,
   hashSigners,

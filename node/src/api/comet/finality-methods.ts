@@ -1,5 +1,5 @@
 /** `finality_certificate`, beside CometBFT's methods. */
-import { certificateToJson, checkpointWires } from "@pyralog/chain/finality";
+import { absenceFromLog, certificateToJson, checkpointWires } from "@pyralog/chain/finality";
 import type { JsonObject } from "@pyralog/chain/types";
 import { refusal } from "#api/http";
 import { invalid, optionalHeight } from "./argument.ts";
@@ -15,12 +15,7 @@ export function finalityMethods(backend: ChainAccess): Readonly<Record<string, R
       request: { height },
     });
     if (answer.kind === "ok") return certificateToJson(answer.value.certificate);
-    const isAbsent = answer.error.startsWith("unknown query path");
-    throw refusal(
-      isAbsent
-        ? 'this chain has no checkpoints: they begin with the upgrade "proofs"'
-        : answer.error.replace(/^rpc error: code = \w+ desc = (.*): [a-z ]+$/, "$1"),
-    );
+    throw refusal(absenceFromLog(answer.error));
   }
   return {
     finality_certificate: {

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { equalBytes } from "@pyralog/chain/base";
 import { nativeBls } from "@pyralog/chain/crypto";
 import {
+  absenceFromLog,
   certificateFromJson,
   checkpointWires,
   hashSigners,
@@ -26,15 +27,18 @@ export function readCertificate(file: string): Certificate {
   return certificateFromJson(isResponse ? new JsonNode(json).get("result").value : json);
 }
 
-/** Height 0 is the newest. Returns the node's reason if it has none. */
+/**
+ * Height 0 is the newest. Returns the node's reason if it has none. CometBFT's own RPC lacks
+ * `finality_certificate`, so this asks the module.
+ */
 async function fetchCertificate(rpc: Rpc, height: bigint): Promise<Certificate | string> {
+  const path = "/pyralog.checkpoints.v1.Query/Certificate";
+  const method = checkpointWires.queryWires.Certificate;
   try {
-    const result = await rpc.call("finality_certificate", { height: height.toString() });
-    return certificateFromJson(result);
+    return (await queryApp(rpc, { path, method, request: { height } })).certificate;
   } catch (error) {
-    const isAbsent = error instanceof ClientError && error.message.includes("checkpoint");
-    if (isAbsent && error.code === "RPC_REFUSED") return error.message;
-    throw error;
+    if (!(error instanceof ClientError) || error.code !== "QUERY_REFUSED") throw error;
+    return absenceFromLog(error.message);
   }
 }
 
