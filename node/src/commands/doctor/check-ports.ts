@@ -9,6 +9,7 @@ import { JsonNode } from "@pyralog/chain/types";
 import { GrpcClient } from "@pyralog/grpc";
 import {
   clusterListeners,
+  cosmosListeners,
   cometbftNodeId,
   failoverAddress,
   isLoopback,
@@ -49,6 +50,12 @@ export async function findRunning({ rpc, paths }: Config): Promise<RunningNode |
 export async function checkPorts(config: Config, isRunning: boolean): Promise<readonly Finding[]> {
   const { ok, warn, fail } = findingsOf("ports");
   const listeners = listenersOf(config).filter(([, { port }]) => port !== 0);
+  // The node starts without these.
+  const optional = new Set(
+    cosmosListeners(config.cosmos).flatMap(({ section, isOptional }) =>
+      isOptional ? [`${section}.laddr`] : [],
+    ),
+  );
   const found: Finding[] = [];
   for (const [key, address] of listeners) {
     const code = await bindError(address);
@@ -59,7 +66,8 @@ export async function checkPorts(config: Config, isRunning: boolean): Promise<re
     } else if (code !== "EADDRINUSE") {
       found.push(fail(`${place} cannot be listened on (${code}); name an address of this machine`));
     } else if (!isRunning) {
-      found.push(fail(`${place} is in use by another program; stop it, or change the setting`));
+      const report = optional.has(key) ? warn : fail;
+      found.push(report(`${place} is in use by another program; stop it, or change the setting`));
     }
   }
   const ports = listeners.map(([, { port }]) => port).join(", ");
