@@ -40,6 +40,7 @@ export function share(part: bigint, whole: bigint): number {
 }
 
 export function percent(value: number): string {
+  if (value > 0 && value < 0.001) return "under 0.1%";
   return `${Number((value * 100).toFixed(1))}%`;
 }
 

@@ -4,14 +4,16 @@ import { hexFromBytes } from "@pyralog/chain/base";
 import { bondStatus, keyWire, type StakingValidatorMessage } from "@pyralog/chain/codec";
 import { ed25519Address } from "@pyralog/chain/crypto";
 import { fetchValidators } from "@pyralog/wallet-cli/client";
+import { bech32FromAddress } from "@pyralog/wallet-cli/render";
 import { named, short } from "../format.ts";
-import { call, height, rpc, txHeight } from "./head.ts";
+import { call, chain, height, rpc, txHeight } from "./head.ts";
 
 export interface Validator {
   readonly operator: string;
   readonly name: string;
   /** In upper-case hex. */
   readonly consensus: string;
+  readonly consensusBech32: string;
   readonly stake: bigint;
   readonly commission: number;
   readonly status: "active" | "inactive" | "jailed";
@@ -49,6 +51,7 @@ function validatorFrom(message: StakingValidatorMessage): Validator {
     operator,
     name: named(description.moniker, short(operator)),
     consensus: hexFromBytes(address).toUpperCase(),
+    consensusBech32: bech32FromAddress(address, `${chain().prefix}valcons`),
     stake: BigInt(message.tokens),
     commission: Number(commission.commissionRates.rate) / 1e18,
     status: message.jailed ? "jailed" : bonded,
@@ -60,10 +63,15 @@ export function bondedStake(): bigint {
   return active.reduce((sum, { stake }) => sum + stake, 0n);
 }
 
-/** For an operator's or a consensus address. */
+/** For an operator's address, or a consensus address in either spelling. */
+export function findValidator(address: string): Validator | undefined {
+  return validators.value?.find(({ operator, consensus, consensusBech32 }) =>
+    [operator, consensus, consensusBech32].includes(address),
+  );
+}
+
 export function validatorName(address: string): string | undefined {
-  const all = validators.value ?? [];
-  return all.find(({ operator, consensus }) => operator === address || consensus === address)?.name;
+  return findValidator(address)?.name;
 }
 
 /** Oldest first. The latest block is left out: its commit is settled only by the next one. */

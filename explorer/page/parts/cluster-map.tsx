@@ -10,7 +10,7 @@ import { Loading } from "./load.tsx";
 
 type Link = MapLink & { readonly from: MapCluster };
 
-export const map = signal<NetworkMap | undefined>(undefined);
+const map = signal<NetworkMap | undefined>(undefined);
 const clustersPerPage = 24;
 const linksMax = 100;
 
@@ -130,7 +130,7 @@ const linkColumns: readonly Column<Link>[] = [
 function Lines({ links }: { links: readonly Link[] }): VNode {
   const svg = useRef<SVGSVGElement>(null);
   const [anchors, setAnchors] = useState(new Map<string, readonly [number, number]>());
-  useLayoutEffect(() => {
+  const measure = (): void => {
     const boxes = svg.current?.parentElement?.querySelectorAll<HTMLElement>(".cluster") ?? [];
     const measured = [...boxes].map((box) => {
       const point = [
@@ -140,6 +140,11 @@ function Lines({ links }: { links: readonly Link[] }): VNode {
       return [box.dataset["cluster"] ?? "", point] as const;
     });
     setAnchors(new Map(measured));
+  };
+  useLayoutEffect(() => {
+    measure();
+    addEventListener("resize", measure);
+    return () => removeEventListener("resize", measure);
   }, [links]);
   const pairs = Map.groupBy(links, ({ from, peerId }) => [from.id, peerId].toSorted().join(" "));
   return (

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { validatorName } from "../chain/validators.ts";
+import { findValidator } from "../chain/validators.ts";
 import { count, short } from "../format.ts";
 import { href } from "../route.ts";
 
@@ -18,9 +18,9 @@ export function TxLink({ hash }: { hash: string }): VNode {
 }
 
 export function AccountLink({ address }: { address: string }): VNode {
-  const name = validatorName(address);
+  const { name, operator = address } = findValidator(address) ?? {};
   return (
-    <a class={name === undefined ? "mono" : ""} href={href("accounts", address)} title={address}>
+    <a class={name === undefined ? "mono" : ""} href={href("accounts", operator)} title={address}>
       <bdi>{name ?? short(address)}</bdi>
     </a>
   );

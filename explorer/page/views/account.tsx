@@ -4,6 +4,7 @@ import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { parseAddress } from "../chain/address.ts";
 import { chain, denom, height, rpc, slowHeight } from "../chain/head.ts";
+import { searchTxs } from "../chain/search-txs.ts";
 import { validatorName } from "../chain/validators.ts";
 import { exactAmount, tokens } from "../format.ts";
 import { Ago, Card, Facts, Title } from "../parts/layout.tsx";
@@ -31,7 +32,9 @@ function Account({ bytes }: { bytes: Uint8Array }): VNode {
   const address = bech32FromAddress(bytes, chain().prefix);
   const operator = bech32FromAddress(bytes, `${chain().prefix}valoper`);
   const name = validatorName(operator);
-  const [isSent, setSent] = useState(true);
+  const [chosen, setSent] = useState<boolean | undefined>(undefined);
+  const signed = useLoad(() => searchTxs(`message.sender='${address}'`, { page: 1, size: 1 }));
+  const isSent = chosen ?? signed.value?.total !== 0;
   const tabs = (
     <div class="tabs">
       <button aria-pressed={isSent} onClick={() => setSent(true)}>

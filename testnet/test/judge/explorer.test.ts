@@ -126,7 +126,6 @@ function reading(): void {
     pyralog("replica", "apply", aFile("topology.json", { replicas }));
     await visitor.finds(".member.up:has-text('c1n0'):has-text('Leader'):has-text('Signer')");
     await visitor.finds("tr:has-text('c0 → c1'):has-text('/catalog/'):has-text(' ms')");
-    await visitor.audit("overview");
   });
 
   it("finds a hash, a height and an address in either spelling, and verifies them", async () => {
@@ -164,10 +163,10 @@ function reading(): void {
   });
 
   it("lists blocks and transactions, and shows the rollup and the pool", async () => {
-    for (const page of ["blocks", "txs"]) {
+    for (const page of ["", "blocks", "txs"]) {
       await visitor.open(page);
-      await visitor.finds("tbody a");
-      await visitor.audit(page);
+      await visitor.finds(page === "blocks" ? "tbody a" : ".words");
+      await visitor.audit(page === "" ? "overview" : page);
     }
     await visitor.open("rollup");
     await visitor.sees("Shielded pool size");
@@ -240,11 +239,19 @@ function signing(): void {
       await votes("veto");
       await visitor.open(`accounts/${account("carol").hex}`);
       await visitor.sees("Delegates 3 PYR to c0");
-      await visitor.open("txs");
       await visitor.sees("Votes veto on proposal 1");
-      await visitor.sees("Sends 1.5 PYR to");
     } finally {
       disconnect();
+    }
+  });
+
+  it("pages back to the first payment", async () => {
+    await visitor.open("txs");
+    await visitor.sees("The newest first.");
+    await visitor.finds("tbody .words");
+    for (let page = 2; (await visitor.page.getByText("Sends 1.5 PYR to").count()) === 0; page++) {
+      await visitor.presses("Next");
+      await visitor.sees(`Page ${page}`);
     }
   });
 }

@@ -24,7 +24,7 @@ export class Visitor {
   private constructor(page: Page, origin: string) {
     this.page = page;
     this.#origin = origin;
-    page.setDefaultTimeout(Number(process.env["T"] ?? 60_000));
+    page.setDefaultTimeout(60_000);
     page.on("pageerror", (error) => this.faults.push(String(error.stack)));
     page.on("dialog", (dialog) => this.faults.push(`dialog: ${dialog.message()}`));
     page.on("console", (line) => {
