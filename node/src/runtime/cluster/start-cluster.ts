@@ -56,6 +56,12 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
     await ended;
   };
   const suggest = (discovered: Discovered): void => parts.wire?.suggest?.(discovered);
+  const connect = (): void => {
+    const unfollow = parts.chain?.open(call);
+    thread.once("exit", () => unfollow?.());
+    if (parts.setup.etcd === undefined) parts.explorer.describe = () => describe(thread);
+    parts.reader?.connect(call);
+  };
   return new Promise((resolve, reject) => {
     let isOpen = false;
     const fail = (error: unknown): void => {
@@ -72,10 +78,7 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
       if (news.kind === "key") return parts.reader?.hear(news);
       if (news.kind === "status") parts.inDoubt.set(news.status.inDoubt);
       if (news.kind !== "open") return void parts.chain?.hear(news, call).catch(parts.failed);
-      const unfollow = parts.chain?.open(call);
-      thread.once("exit", () => unfollow?.());
-      if (parts.setup.etcd === undefined) parts.explorer.describe = () => describe(thread);
-      parts.reader?.connect(call);
+      connect();
       isOpen = true;
       resolve({ stop });
     });
