@@ -25,3 +25,4 @@ export { createPrng, type Prng } from "./prng.ts";
 export { ok, refused, type Result } from "./result.ts";
 export { encodingOf, textFromFile } from "./text-from-file.ts";
 export { finish, type Work } from "./work.ts";
+export { InFlight } from "./in-flight.ts";

@@ -2,6 +2,7 @@
  * Gives up what takes longer than any request may; it may still happen. All wait equally long, so
  * the first to come is the first that is late, and one timer serves every call.
  */
+import { InFlight } from "@pyralog/chain/base";
 import { ClusterError, type ClusterErrorCode } from "#cluster/mvcc";
 import { etcdLimits } from "./limits.ts";
 
@@ -11,14 +12,14 @@ interface Waiting {
 }
 
 export class Patience {
-  readonly #waiting = new Set<Waiting>();
+  readonly #waiting = new InFlight<Waiting, true>();
   #isTimed = false;
 
   await<Value>(work: Promise<Value>, code: ClusterErrorCode): Promise<Value> {
     return new Promise((resolve, reject) => {
       const endMs = performance.now() + etcdLimits.requestMsMax;
       const one: Waiting = { endMs, giveUp: () => reject(new ClusterError(code)) };
-      this.#waiting.add(one);
+      this.#waiting.set(one, true);
       if (!this.#isTimed) this.#look();
       // `finally` would make three more promises for each call.
       work.then(
@@ -38,7 +39,7 @@ export class Patience {
   #look(): void {
     this.#isTimed = false;
     const nowMs = performance.now();
-    for (const one of this.#waiting) {
+    for (const one of this.#waiting.keys()) {
       if (one.endMs > nowMs) {
         this.#isTimed = true;
         setTimeout(() => this.#look(), one.endMs - nowMs).unref();

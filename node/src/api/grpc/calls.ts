@@ -1,4 +1,5 @@
 /** Runs the calls of one listener, whatever their transport, within limits that they all share. */
+import { InFlight } from "@pyralog/chain/base";
 import { GrpcError, okStatus, statusCode, tooManyRequests, type Status } from "@pyralog/grpc";
 import type { Log } from "#ports";
 import { Budget } from "./budget.ts";
@@ -25,7 +26,7 @@ const sweepMs = 1000;
 
 export class Calls {
   readonly #options: CallsOptions;
-  readonly #calls = new Set<GrpcCall>();
+  readonly #calls = new InFlight<GrpcCall, true>();
   readonly #requests = new Budget(limits.requestBytesInFlightMax);
   readonly #replies = new Budget(limits.replyBytesInFlightMax);
   readonly #counts = new Map<string, MethodCounts>();
@@ -71,7 +72,7 @@ export class Calls {
     const counts = this.#countsOf(path);
     counts.started++;
     const call = new GrpcCall({ transport, requests: this.#requests, replies: this.#replies });
-    this.#calls.add(call);
+    this.#calls.set(call, true);
     try {
       await run(method, call);
     } catch (error) {
@@ -89,7 +90,7 @@ export class Calls {
   stop(): void {
     clearInterval(this.#sweep);
     this.#stopped = new GrpcError({ code: "STOPPED", message: "etcdserver: server stopped" });
-    for (const call of this.#calls) call.fail(this.#stopped);
+    for (const call of this.#calls.keys()) call.fail(this.#stopped);
   }
 
   #countsOf(path: string): MethodCounts {
@@ -103,7 +104,7 @@ export class Calls {
     const short = { requests: this.#requests.isShort, replies: this.#replies.isShort };
     if (!short.requests && !short.replies) return;
     const sinceMs = performance.now() - limits.stalledMsMax;
-    for (const call of this.#calls) call.resetIfStalled(sinceMs, short);
+    for (const call of this.#calls.keys()) call.resetIfStalled(sinceMs, short);
   }
 
   #statusFrom(error: unknown, path: string): Status {

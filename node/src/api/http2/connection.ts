@@ -2,7 +2,7 @@
  * One connection. The driver gives it what the socket has read, and writes what `takeOutput`
  * returns. A client that breaks the protocol or a limit loses its stream or its connection.
  */
-import { bytesFromText, concatBytes } from "@pyralog/chain/base";
+import { bytesFromText, concatBytes, InFlight } from "@pyralog/chain/base";
 import { FloodGuard, secondMs } from "./flood-guard.ts";
 import {
   checkShape,
@@ -41,7 +41,7 @@ export class Http2Connection {
   readonly #reader = new FrameReader();
   readonly #headers = new HeaderReader();
   readonly #guard = new FloodGuard();
-  readonly #streams = new Map<number, Stream>();
+  readonly #streams = new InFlight<number, Stream>();
   readonly #outbox: Outbox;
   readonly #owner: StreamOwner;
   /** Two generations of streams that the server has reset, whose frames may still arrive. */
@@ -63,7 +63,7 @@ export class Http2Connection {
       outbox: this.#outbox,
       initialWindowBytes: windowBytesDefault,
       sendReset: (streamId, code) => this.#sendReset(streamId, code),
-      forget: (streamId) => void this.#streams.delete(streamId),
+      forget: (streamId) => this.#streams.delete(streamId),
     };
     this.#send(frameType.settings, { flags: 0, payload: serverSettings });
     this.#outbox.pushWindowUpdate(0, limits.connectionWindowBytes - windowBytesDefault);
@@ -121,7 +121,7 @@ export class Http2Connection {
   abort(reason: string): void {
     this.#isGoingAway = true;
     this.#failure ??= reason;
-    for (const stream of this.#streams.values()) stream.drop();
+    for (const [, stream] of this.#streams.entries()) stream.drop();
   }
 
   #check(frame: Frame): void {
@@ -254,7 +254,7 @@ export class Http2Connection {
     this.#send(frameType.settings, { flags: flag.ack, payload: noBytes });
     if (streamWindowBytes === undefined) return;
     this.#owner.initialWindowBytes = streamWindowBytes;
-    for (const stream of this.#streams.values()) {
+    for (const [, stream] of this.#streams.entries()) {
       if (stream.receiveCredit(0)) continue;
       throw new ConnectionError(errorCode.flowControl, "stream window too large");
     }

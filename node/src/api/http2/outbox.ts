@@ -29,7 +29,7 @@ export class Outbox {
   readonly #wake: () => void;
   #frames: Frame[] = [];
   #bytes = 0;
-  readonly #ready = new Set<DataSource>();
+  #ready = new Set<DataSource>();
   #table: "unused" | "toEmpty" | "empty" = "unused";
 
   /** `wake` is called whenever `take` may have something new. */
@@ -87,6 +87,8 @@ export class Outbox {
       if (hasMore) this.#ready.add(source);
     }
     if (this.#frames.length === 0) return noBytes;
+    // A set that has grown old would keep its past entries alive; see `InFlight`.
+    if (this.#ready.size === 0) this.#ready = new Set();
     const frames = this.#frames;
     this.#frames = [];
     this.#bytes = 0;

@@ -1,5 +1,5 @@
 /** Requests that went into the log, by the number under which they come out of it. */
-import { refused, type Result } from "@pyralog/chain/base";
+import { InFlight, refused, type Result } from "@pyralog/chain/base";
 import { ClusterError, type ClusterErrorCode, type Outcome } from "#cluster/mvcc";
 import type { Clock, Entropy } from "#ports";
 import { clusterLimits } from "./limits.ts";
@@ -22,7 +22,7 @@ export class Proposals {
   /** Differs with each start: an entry of an earlier one must not answer a request of this one. */
   readonly #session: number;
   /** In the order of their ends, since all wait equally long. */
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #waiting = new InFlight<number, Waiting>();
   #counter = 0;
 
   constructor(parts: { readonly clock: Clock; readonly entropy: Entropy }) {
@@ -44,7 +44,7 @@ export class Proposals {
   }
 
   isWaiting(id: number): boolean {
-    return this.#waiting.has(id);
+    return this.#waiting.get(id) !== undefined;
   }
 
   /** The leader of that term has it, or will get it. */
@@ -58,7 +58,7 @@ export class Proposals {
    * or on such a long way that nobody should wait for it.
    */
   passed(term: number): void {
-    for (const [id, waiting] of this.#waiting) {
+    for (const [id, waiting] of this.#waiting.entries()) {
       if (waiting.term < term) this.settle(id, refused(new ClusterError("TIMEOUT_LEADER_FAILED")));
     }
   }
@@ -73,7 +73,7 @@ export class Proposals {
   /** Answers what has waited too long. */
   expire(): void {
     const now = this.#clock.monotonicMs();
-    for (const [id, { endMs }] of this.#waiting) {
+    for (const [id, { endMs }] of this.#waiting.entries()) {
       if (endMs > now) return;
       this.settle(id, refused(new ClusterError("TIMEOUT")));
     }

@@ -2,17 +2,20 @@ import assert from "node:assert/strict";
 import { PassThrough } from "node:stream";
 import { setImmediate } from "node:timers/promises";
 import { describe, it } from "mocha";
+import { etcd } from "@pyralog/chain/codec";
 import { framed, MessageReader } from "@pyralog/grpc";
+import { grpcLimits, streaming, type Transport } from "#api/grpc";
 import { Budget } from "../../../src/api/grpc/budget.ts";
 import { GrpcCall } from "../../../src/api/grpc/call.ts";
+import { Calls } from "../../../src/api/grpc/calls.ts";
 import { connectionsMaxFor } from "../../../src/api/grpc/listener.ts";
 
 const large = new Uint8Array(100_000);
 
 /** Its client reads nothing. */
-function aCall(budget: Budget): { call: GrpcCall; source: PassThrough; sink: PassThrough } {
+function aTransport(): Transport & { source: PassThrough; sink: PassThrough } {
   const [source, sink] = [new PassThrough(), new PassThrough()];
-  const transport = {
+  return {
     commonName: undefined,
     source,
     sink,
@@ -26,6 +29,11 @@ function aCall(budget: Budget): { call: GrpcCall; source: PassThrough; sink: Pas
     finish: () => void sink.destroy(),
     abort: () => void sink.destroy(),
   };
+}
+
+function aCall(budget: Budget): { call: GrpcCall; source: PassThrough; sink: PassThrough } {
+  const transport = aTransport();
+  const { source, sink } = transport;
   return { call: new GrpcCall({ transport, requests: budget, replies: budget }), source, sink };
 }
 
@@ -62,6 +70,31 @@ describe("calls that share memory", () => {
     await unfinished;
     for (const { call } of [first, second, small]) call.release();
     assert.equal(budget.bytes, 0);
+  });
+
+  it("BUSY: are refused large headers that do not fit, until another call ends", async () => {
+    const wires = { request: etcd.putRequestWire, response: etcd.putResponseWire };
+    const methods = { "/wait": streaming(wires, async (call) => void (await call.receive())) };
+    const calls = new Calls({
+      methods,
+      log: { write: () => undefined },
+      statusOf: () => undefined,
+    });
+    const open = (headerBytes: number): { sink: PassThrough; served: Promise<void> } => {
+      const transport = aTransport();
+      Object.assign(transport.source, { headerBytes });
+      return { sink: transport.sink, served: calls.serve("/wait", transport) };
+    };
+    const { requestBytesInFlightMax: all, headerBytesAlways: small } = grpcLimits;
+    const opened = [open(all), open(small + 1), open(small)];
+    assert.deepEqual(
+      opened.map(({ sink }) => sink.destroyed),
+      [false, true, false],
+    );
+    opened[0]?.sink.destroy();
+    await opened[0]?.served;
+    assert.equal(open(small + 1).sink.destroyed, false);
+    calls.stop();
   });
 });
 
