@@ -155,7 +155,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/cluster/drivers/links.ts",
-        find: "members.list().length === 0 ? speaker : members.nodeOf(to)",
+        find: "members.size === 0 ? speaker : members.nodeOf(to)",
         replace: "members.nodeOf(to) ?? (to < 0 ? speaker : undefined)",
       },
     ],
