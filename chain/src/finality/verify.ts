@@ -41,8 +41,6 @@ export function verifyCertificate(
   certificate: Certificate,
   { bls, chainId, signersHash: trusted }: Terms,
 ): Result<Finality, FinalityError> {
-  const refuse = (...fault: Parameters<typeof finalityError>): Result<never, FinalityError> =>
-    refused(finalityError(...fault));
   const fault = formFault(certificate);
   if (fault !== undefined) return refuse("CERTIFICATE_MALFORMED", `not a certificate: ${fault}`);
   if (certificate.chainId !== chainId) {
@@ -72,6 +70,10 @@ export function verifyCertificate(
   }
   const signedCount = signed.length;
   return ok({ height, headerHash, signersHash, nextSignersHash, signedCount, ...tally });
+}
+
+function refuse(...fault: Parameters<typeof finalityError>): Result<never, FinalityError> {
+  return refused(finalityError(...fault));
 }
 
 function isPossessed(
