@@ -8,6 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { saveSettings } from "@pyralog/node/config";
+import { createRpc, fetchBalances } from "@pyralog/wallet-cli/client";
 import { controlPath } from "../../src/processes/control.ts";
 import { openLocalNetwork } from "../../src/processes/local-network.ts";
 import { saveNetworkFile } from "../../src/processes/network-file.ts";
@@ -139,8 +140,7 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
 
   it("sells goods once, though etcd's leader dies between prepare and commit", async () => {
     await succeeds(pyralog("cluster", "grant", "alice", "/order/"));
-    const balance = async (): Promise<string> => succeeds(pyralog("balance", "bob", "--json"));
-    const earlier = await balance();
+    const earlier = await balanceOfBob();
     const parts = ["--at", "c1", "if /stock/7 = free put /stock/7 sold"];
     const order = ["--at", "c0", "put /order/7 paid", "--pay", "bob", "5pyr"];
     const { token } = await post("auth/authenticate", {
@@ -148,11 +148,21 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
     });
     const key = btoa("/pyralog/state/n/across/part/");
     const range = { key, range_end: btoa("/pyralog/state/n/across/part0") };
-    const sale = pyralog("data", "across", "--from=alice", "--yes", "--json", ...parts, ...order);
-    await until(async () => (await post("kv/range", { body: range, token })).count === "1");
+    const sale = pyralog(
+      "data",
+      "across",
+      "--from=alice",
+      "--yes",
+      "--json",
+      `--node=${network.rpc(1)}`,
+      ...parts,
+      ...order,
+    );
+    await until(isSubmitted);
     // Without one of its two validators the chain cannot decide.
     process.kill(nodeOf(0).pid, "SIGSTOP");
     try {
+      await until(async () => (await post("kv/range", { body: range, token })).count === "1");
       await etcd.kill(await etcd.leader());
       await shows(() => through("get /stock/7"), "/stock/7\nfree\n");
       await fails(through("put /stock/7 taken"), /key is held|not caught up/);
@@ -165,7 +175,7 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
     await succeeds(through("put /stock/7 shipped"));
     assert.match(await succeeds(around("get /stock/7 -w json")), /"version":3,/);
     assert.match(await succeeds(embedded("get /order/7 -w json")), /"version":1,/);
-    assert.equal(amountIn(await balance()) - amountIn(earlier), 5n * 10n ** 18n);
+    assert.equal((await balanceOfBob()) - earlier, 5n * 10n ** 18n);
   });
 
   it("replicates in both directions", async () => {
@@ -201,9 +211,21 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
     assert.ok(await counted(0), log());
     await succeeds(around("put /both/around 3"));
     await until(() => counted(1));
-    assert.match(log(), /went around the data port.*\/both\/around/);
+    assert.match(log(), /^(?=.*went around the data port).*\/both\/around/m);
     await shows(() => embedded("get /both/around"), "/both/around\n3\n");
   });
+
+  async function balanceOfBob(): Promise<bigint> {
+    const { address } = network.ready.accounts.find(({ name }) => name === "bob") ?? assert.fail();
+    const coins = await fetchBalances(createRpc(network.rpc(1)), address);
+    return coins.find(({ denom }) => denom === "apyr")?.amount ?? 0n;
+  }
+
+  async function isSubmitted(): Promise<boolean> {
+    const { result } = JSON.parse(await (await fetch(`${network.rpc(1)}/block`)).text());
+    const txs: readonly string[] = result.block.data.txs;
+    return txs.some((tx) => atob(tx).includes("MsgSubmit"));
+  }
 
   async function post(
     route: string,
@@ -214,7 +236,3 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
     return JSON.parse(await (await fetch(`http://${port}/v3/${route}`, request)).text());
   }
 });
-
-function amountIn(json: string): bigint {
-  return BigInt(/"amount": ?"(\d+)"/.exec(json)?.[1] ?? assert.fail(json));
-}

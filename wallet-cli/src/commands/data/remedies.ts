@@ -14,6 +14,10 @@ const remedies = new Map([
       "config/agent_key.json after a restore",
   ],
   ["key is held by a transaction across clusters", "Try again once the chain has decided it"],
+  [
+    "unknown service pyralog.cluster",
+    "This is etcd itself; name the node's data port, its cluster.proxy_laddr, with --endpoint",
+  ],
   ["transaction is not in doubt", "`pyralog cluster in-doubt` lists those that are"],
 ]);
 
