@@ -40,7 +40,6 @@ type Values = Omit<Config, "paths">;
 export function readSettings(read: ReadSetting): Values {
   return {
     general: general(read),
-    chain: chain(read),
     rpc: rpc(read),
     ethereum: ethereum(read),
     cosmos: cosmos(read),
@@ -50,6 +49,8 @@ export function readSettings(read: ReadSetting): Values {
     stateSync: stateSync(read),
     consensus: consensus(read),
     cluster: cluster(read),
+    // After the cluster: scripts of earlier versions replace the first `engine` in the file.
+    chain: chain(read),
     federation: federation(read),
     rollup: rollup(read),
     instrumentation: instrumentation(read),

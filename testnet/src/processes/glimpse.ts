@@ -39,7 +39,7 @@ async function glimpseOf(node: NodePlan): Promise<Glimpse> {
 async function isServed(node: NodePlan): Promise<boolean> {
   if (await isPortOpen(node.dataPort)) return true;
   const outside = outsideEtcdOf(node);
-  return outside !== undefined && outside !== `127.0.0.1:${node.dataPort}`;
+  return outside !== undefined && outside.etcd !== `127.0.0.1:${node.dataPort}`;
 }
 
 async function roundOf(url: string): Promise<Round | undefined> {

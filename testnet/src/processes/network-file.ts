@@ -18,6 +18,8 @@ export interface NetworkNode {
   readonly metrics: string;
   /** Where clients of the data connect, as `etcdctl --endpoints` takes it: `host:port`. */
   readonly etcd: string;
+  /** The members of an external etcd, if one keeps the data. */
+  readonly etcdEndpoints?: string;
   /** Ethereum's JSON-RPC; absent where an earlier version wrote the file. */
   readonly ethereum?: string;
   /** Cosmos REST as a URL, and gRPC as `HOST:PORT`; absent as `ethereum` is. */

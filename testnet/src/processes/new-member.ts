@@ -32,7 +32,10 @@ export async function createMember(network: Around): Promise<NodeWithPeer> {
   }
   const outside = others.map(outsideEtcdOf).find((etcd) => etcd !== undefined);
   if (outside !== undefined) {
-    throw refusedBy(cluster, `the etcd at ${outside} keeps its data, and takes members itself`);
+    throw refusedBy(
+      cluster,
+      `the etcd at ${outside.etcdEndpoints} keeps its data, and takes members itself`,
+    );
   }
   const machine = 1 + Math.max(...others.map(({ name }) => placeOf(name).machine));
   const name = nodeName({ cluster: Number(cluster.slice(1)), machine });

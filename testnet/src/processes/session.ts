@@ -26,7 +26,7 @@ import type { NodeExit, NodeProcessOptions } from "./node-process.ts";
 import type { Around } from "./new-member.ts";
 import { companionsOf } from "./outside/companions.ts";
 import { chooseDataEngine, placeEtcd, runsEtcd, type DataEngine } from "./outside/etcd.ts";
-import { outsideEtcdOf } from "./outside-etcd.ts";
+import { outsideEtcdOf, type OutsideEtcd } from "./outside-etcd.ts";
 import {
   explorerUrl,
   metricsUrl,
@@ -66,7 +66,7 @@ export class Session {
   #accounts: readonly DevAccount[];
   #nodes: readonly NodeWithPeer[];
   /** By node: where its data is, when it is not the node that serves it. */
-  #outside: ReadonlyMap<string, string | undefined> = new Map();
+  #outside: ReadonlyMap<string, OutsideEtcd | undefined> = new Map();
   #isAdding = false;
   readonly #supervisor: Supervisor;
   readonly #readyTimeoutMs: number;
@@ -211,7 +211,8 @@ export class Session {
       p2p: node.p2pPort,
       metrics: metricsUrl(node),
       explorer: explorerUrl(node),
-      etcd: this.#outside.get(node.name) ?? `127.0.0.1:${node.dataPort}`,
+      etcd: `127.0.0.1:${node.dataPort}`,
+      ...this.#outside.get(node.name),
       ...(hasChain(this.#network) ? walletAddresses(node) : {}),
       ...(this.#network.mode === "single"
         ? {}
