@@ -16,14 +16,10 @@ import { answerTx, ask, idIn } from "./queries.ts";
 import { readJson } from "./signals.ts";
 import { canonicalKey, checkedKey } from "./snarkjs-files.ts";
 
-interface Registration {
+type Registration = Readonly<Record<"name" | "url" | "outputs" | "inputs", string | undefined>> & {
   /** A `.circom` file, a circuit's folder, or a verification key. */
   readonly source: string;
-  readonly name: string | undefined;
-  readonly url: string | undefined;
-  readonly outputs: string | undefined;
-  readonly inputs: string | undefined;
-}
+};
 
 interface Layout {
   readonly outputs: readonly string[];
