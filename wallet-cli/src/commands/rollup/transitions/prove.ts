@@ -20,11 +20,9 @@ import { chosenId, queryOf } from "../followed-rollup.ts";
 import { claimOf, fetchStarkRollup } from "./claim.ts";
 import { summaryOf, transitionToText } from "./transition-file.ts";
 
-interface Asked {
+type Asked = Readonly<Partial<Record<"first" | "last", string | undefined>>> & {
   readonly file: string;
-  readonly first?: string | undefined;
-  readonly last?: string | undefined;
-}
+};
 
 interface Range {
   readonly rollupId: bigint;
