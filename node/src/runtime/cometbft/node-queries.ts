@@ -1,12 +1,13 @@
 /**
  * What the node's own RPC has beyond CometBFT's, as ABCI queries at `/pyralog/node/NAME` with JSON
- * both ways: `info` for `status.node_info.other`, and each of the node's own methods.
+ * both ways: `info` for what `status` lacks, and each of the node's own methods.
  */
 import type { QueryRequest, QueryResponse } from "@pyralog/chain/abci";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
-import { JsonNode } from "@pyralog/chain/types";
+import { hexToJson, JsonNode, timeToRfc3339, type JsonObject } from "@pyralog/chain/types";
 import { callOwnMethod, type OwnServices } from "#api/comet";
 import { failedQuery } from "#validator/cometbft";
+import type { ChainAccess } from "#validator/engine";
 
 const prefix = "/pyralog/node/";
 
@@ -20,8 +21,22 @@ export async function answerNodeQuery(
   const params = new JsonNode(data.length === 0 ? {} : JSON.parse(textFromBytes(data)));
   const result =
     name === "info"
-      ? JSON.stringify(services.backend.node.info().other)
+      ? JSON.stringify(await infoOf(services.backend))
       : await callOwnMethod(services, { name, params });
   if (result === undefined) return undefined;
   return { ...failedQuery(""), code: 0, codespace: "", value: bytesFromText(result) };
+}
+
+/** CometBFT's `status` names a block before it is executed; this names the last indexed one. */
+async function infoOf({ node, blocks }: ChainAccess): Promise<JsonObject> {
+  const { other } = node.info();
+  const height = blocks.height();
+  const block = height === 0n ? undefined : await blocks.block(height);
+  if (block === undefined) return { other };
+  const latest = {
+    latest_block_height: String(height),
+    latest_block_time: timeToRfc3339(block.header.time),
+    latest_app_hash: hexToJson(block.header.appHash),
+  };
+  return { other, sync_info: latest };
 }

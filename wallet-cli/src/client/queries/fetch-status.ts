@@ -23,18 +23,20 @@ export async function fetchStatus(rpc: Rpc): Promise<NodeStatus> {
   const info = member(status, "node_info");
   const sync = member(status, "sync_info");
   const validator = member(status, "validator_info");
-  const own = member(info, "other");
-  const isCometbft = member(own, "dev") === undefined && member(own, "tx_index") !== undefined;
-  const other = isCometbft ? await queryNode(rpc, { method: "info", params: {} }) : own;
+  const other = member(info, "other");
+  const isCometbft = member(other, "dev") === undefined && member(other, "tx_index") !== undefined;
+  const node = isCometbft ? await queryNode(rpc, { method: "info", params: {} }) : { other };
+  // CometBFT names a block before its results and its state can be read.
+  const latest = member(node, "sync_info") ?? sync;
   return {
     chainId: textAt(info, "network"),
     moniker: textAt(info, "moniker"),
     version: textAt(info, "version"),
     nodeId: textAt(info, "id"),
-    dev: member(other, "dev") === "true",
-    height: bigintAt(sync, "latest_block_height"),
-    time: textAt(sync, "latest_block_time"),
-    appHash: textAt(sync, "latest_app_hash"),
+    dev: member(node, "other", "dev") === "true",
+    height: bigintAt(latest, "latest_block_height"),
+    time: textAt(latest, "latest_block_time"),
+    appHash: textAt(latest, "latest_app_hash"),
     catchingUp: member(sync, "catching_up") === true,
     validatorAddress: textAt(validator, "address"),
     validatorPower: bigintAt(validator, "voting_power"),
