@@ -1,6 +1,7 @@
 /**
  * The application under four real CometBFT validators: the suite of the shared network, then what
- * only an external engine shows. The long form adds the suite's files that prove or wait for votes.
+ * only an external engine shows. The long form adds the suite's slower files, the rollup and
+ * state sync.
  */
 import assert from "node:assert/strict";
 import { delimiter, dirname } from "node:path";

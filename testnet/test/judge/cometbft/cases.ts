@@ -9,8 +9,8 @@ import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { callRpc } from "@pyralog/node/io";
 import { CometRpc } from "@pyralog/node/validator/cometbft";
-import { createRpc } from "@pyralog/wallet-cli/client";
-import { loadNetworkFile, observeNodes, type NetworkNode } from "#processes";
+import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { findCometbft, loadNetworkFile, observeNodes, type NetworkNode } from "#processes";
 import { isLong } from "../../../../chain/test/sized.ts";
 import { gone, processesOf, type LocalNetwork } from "../../e2e/a-local-network.ts";
 import { sharedNetwork } from "../../network/shared-network.ts";
@@ -70,6 +70,26 @@ describe("the chain on CometBFT", function () {
     await assert.rejects(createRpc(network.rpc(1)).call("rollup_status"), /NOT_A_SEQUENCER/);
   });
 
+  it("serves a transaction and its block over REST, and the RPC through the explorer", async () => {
+    const { rest, explorer } = nodeAt(1);
+    const sent: { hash: string; height: number } = JSON.parse(
+      pyralog("tx", "send", "bob", "1pyr", "--from", "alice", "--yes"),
+    );
+    const byHeight = `/cosmos/base/tendermint/v1beta1/blocks/${sent.height}`;
+    await until(async () => (await fetch(`${rest}${byHeight}`)).ok);
+    for (const [path, expected] of [
+      [`/cosmos/tx/v1beta1/txs/${sent.hash}`, sent.hash],
+      [`/cosmos/tx/v1beta1/txs?query=tx.height=${sent.height}`, sent.hash],
+      [byHeight, network.ready.chainId],
+      ["/cosmos/base/tendermint/v1beta1/validatorsets/latest", "voting_power"],
+    ] as const) {
+      const text = await (await fetch(`${rest}${path}`)).text();
+      assert.ok(text.includes(expected), `${path}: ${text}`);
+    }
+    const status = await fetchStatus(createRpc(`${explorer}/rpc`));
+    assert.ok(status.dev && status.height >= sent.height);
+  });
+
   if (isLong) {
     it("settles a rollup deposit and a payment", () => {
       pyralog("rollup", "deposit", "10pyr", "--from", "alice", "--yes");
@@ -104,50 +124,64 @@ describe("the chain on CometBFT", function () {
     await assertRecovers(3, "c3n0");
   });
 
-  it("lets a node that is set up as the guide says join by CometBFT's state sync", async () => {
-    const first = nodeAt(0);
-    const home = join(network.home, "joiner");
-    const port = first.p2p + 100;
-    const run = (...args: readonly string[]): string => {
-      const ran = spawnSync(process.execPath, [pyralogd, ...args, "--home", home]);
-      assert.equal(ran.status, 0, String(ran.stderr));
-      return String(ran.stdout);
-    };
-    const settings = {
-      "chain.engine": "cometbft",
-      "chain.abci_laddr": `tcp://127.0.0.1:${port + 2}`,
-      "rpc.laddr": `tcp://127.0.0.1:${port + 1}`,
-      "p2p.laddr": `tcp://127.0.0.1:${port}`,
-      "p2p.persistent_peers": `${first.federation?.split("@")[0]}@127.0.0.1:${first.p2p}`,
-      "instrumentation.prometheus": "false",
-      ...Object.fromEntries(
-        ["cluster", "ethereum", "explorer", "federation"].map((name) => [`${name}.laddr`, ""]),
-      ),
-    };
-    const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
-    run("init", "--genesis", join(first.home, "config/genesis.json"), ...flags);
-    const made: { home: string } = JSON.parse(run("cometbft", "configure", "--json"));
-    const trusted = await new CometRpc((call) => callRpc(first.rpc, call)).meta(2n);
-    const hash = Buffer.from(trusted?.blockId.hash ?? []).toString("hex");
-    appendFileSync(
-      join(made.home, "config/config.toml"),
-      `[statesync]\nenable = true\nrpc_servers = "${first.rpc},${network.rpc(1)}"\n` +
-        `trust_height = 2\ntrust_hash = "${hash}"\ndiscovery_time = "5s"\n`,
-    );
-    const node = spawn(process.execPath, [pyralogd, "start", "--home", home]);
-    let log = "";
-    node.stdout.on("data", (text: Buffer) => (log += String(text)));
-    children.push(node, spawn("cometbft", ["start", "--home", made.home], { stdio: "ignore" }));
-    const url = `http://127.0.0.1:${port + 1}`;
-    await until(() => log.includes("block committed") || node.exitCode !== null);
-    assert.match(log, /state sync: done/);
-    const target = await heightAt(first.rpc);
-    await until(async () => (await heightAt(url)) >= target);
-    const balance = ["account", "balance", "bob"];
-    assert.equal(pyralog(...balance, "--node", url), pyralog(...balance));
-    node.kill("SIGTERM");
-    assert.deepEqual(await once(node, "exit"), [0, null]);
-    await gone(home);
+  if (isLong) {
+    it("lets a node that is set up as the guide says join by CometBFT's state sync", async () => {
+      const first = nodeAt(0);
+      const home = join(network.home, "joiner");
+      const port = first.p2p + 100;
+      const run = (...args: readonly string[]): string => {
+        const ran = spawnSync(process.execPath, [pyralogd, ...args, "--home", home]);
+        assert.equal(ran.status, 0, String(ran.stderr));
+        return String(ran.stdout);
+      };
+      const settings = {
+        "chain.engine": "cometbft",
+        "chain.abci_laddr": `tcp://127.0.0.1:${port + 2}`,
+        "rpc.laddr": `tcp://127.0.0.1:${port + 1}`,
+        "p2p.laddr": `tcp://127.0.0.1:${port}`,
+        "p2p.persistent_peers": `${first.federation?.split("@")[0]}@127.0.0.1:${first.p2p}`,
+        "instrumentation.prometheus": "false",
+        ...Object.fromEntries(
+          ["cluster", "ethereum", "explorer", "federation", "grpc", "rest"].map((name) => [
+            `${name}.laddr`,
+            "",
+          ]),
+        ),
+      };
+      const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
+      run("init", "--genesis", join(first.home, "config/genesis.json"), ...flags);
+      const made: { home: string } = JSON.parse(run("cometbft", "configure", "--json"));
+      const trusted = await new CometRpc((call) => callRpc(first.rpc, call)).meta(2n);
+      const hash = Buffer.from(trusted?.blockId.hash ?? []).toString("hex");
+      appendFileSync(
+        join(made.home, "config/config.toml"),
+        `[statesync]\nenable = true\nrpc_servers = "${first.rpc},${network.rpc(1)}"\n` +
+          `trust_height = 2\ntrust_hash = "${hash}"\ndiscovery_time = "5s"\n`,
+      );
+      const node = spawn(process.execPath, [pyralogd, "start", "--home", home]);
+      let log = "";
+      node.stdout.on("data", (text: Buffer) => (log += String(text)));
+      children.push(
+        node,
+        spawn(findCometbft() ?? "", ["start", "--home", made.home], { stdio: "ignore" }),
+      );
+      const url = `http://127.0.0.1:${port + 1}`;
+      await until(() => log.includes("block committed") || node.exitCode !== null);
+      assert.match(log, /state sync: done/);
+      const target = await heightAt(first.rpc);
+      await until(async () => (await heightAt(url)) >= target);
+      const balance = ["account", "balance", "bob"];
+      assert.equal(pyralog(...balance, "--node", url), pyralog(...balance));
+      node.kill("SIGTERM");
+      assert.deepEqual(await once(node, "exit"), [0, null]);
+      await gone(home);
+    });
+  }
+
+  it("certifies a checkpoint with BLS signatures", async () => {
+    const rpc = createRpc(network.rpc(0));
+    await until(() => rpc.call("finality_certificate").then(Boolean, () => false));
+    assert.match(pyralog("proof", "finality"), /"height"/);
   });
 
   it("has the app hashes that its blocks give when they are replayed in process", async () => {
