@@ -54,7 +54,7 @@ async function measure(engine: string): Promise<Figures> {
       txs,
       warmTxs: warmRounds * sendersCount,
       senders: sendersCount,
-      beginning: () => void (before = cometbftMicros()),
+      beginning: () => Promise.resolve(void (before = cometbftMicros())),
     });
     const cometbftMicrosPerTx = (cometbftMicros() - before) / (rounds * sendersCount);
     return { ...figures, cometbftMicrosPerTx };
