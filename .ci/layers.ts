@@ -61,6 +61,7 @@ export const layers: readonly (readonly string[])[] = [
   ["node/api/ethereum"],
   ["node/runtime"],
   ["wallet-cli/client", "wallet-cli/keystore", "wallet-cli/render", "wallet-cli/words"],
+  ["wallet-cli/actors"],
   ["wallet-cli/commands", "node/commands"],
   ["wallet-cli/cli", "wallet-cli/library"],
   ["wallet-cli/main.ts", "node/main.ts"],

@@ -5,6 +5,7 @@
 import { readFileSync } from "node:fs";
 import { Command, CommanderError, Option } from "commander";
 import {
+  defineActors,
   defineCeremony,
   defineCluster,
   defineContract,
@@ -78,6 +79,7 @@ definePrivate(program.command("private").description("private contracts"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineReplica(program.command("replica").description("replication between clusters"));
+defineActors(program.command("actors").description("durable objects with mailboxes and timers"));
 defineStorage(
   program.command("storage").description("backups that are paid while they are proved"),
 );

@@ -11,3 +11,4 @@ export { defineStake, defineValidator } from "./stake.ts";
 export { defineReplica } from "./replica.ts";
 export { definePrivate } from "./private.ts";
 export { defineStorage } from "./storage.ts";
+export { defineActors } from "./actors.ts";

@@ -11,6 +11,15 @@ export const dataMethods = {
   ]),
   txn: method("KV/Txn", [etcd.txnRequestWire, etcd.txnResponseWire]),
   watch: method("Watch/Watch", [etcd.watchRequestWire, etcd.watchResponseWire]),
+  leaseGrant: method("Lease/LeaseGrant", [etcd.leaseGrantRequestWire, etcd.leaseGrantResponseWire]),
+  leaseKeepAlive: method("Lease/LeaseKeepAlive", [
+    etcd.leaseKeepAliveRequestWire,
+    etcd.leaseKeepAliveResponseWire,
+  ]),
+  leaseRevoke: method("Lease/LeaseRevoke", [
+    etcd.leaseRevokeRequestWire,
+    etcd.leaseRevokeResponseWire,
+  ]),
   status: method("Maintenance/Status", [etcd.statusRequestWire, etcd.statusResponseWire]),
 };
 

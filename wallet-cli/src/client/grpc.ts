@@ -67,6 +67,22 @@ export class DataNode {
     }
   }
 
+  /** @yields every answer until the stream or the signal ends it @throws ClientError as `call` */
+  async *stream<Request, Response>(
+    method: Method<Request, Response>,
+    call: {
+      readonly requests: readonly Request[];
+      readonly signal: AbortSignal;
+      readonly metadata: Readonly<Record<string, string>>;
+    },
+  ): AsyncGenerator<Response> {
+    try {
+      yield* this.#client.stream(completed(method), call);
+    } catch (error) {
+      throw this.#explained(error);
+    }
+  }
+
   /**
    * Sends all requests on one stream without waiting.
    * @yields the answer to each, in order

@@ -103,3 +103,4 @@ export {
   offerDeal,
   showDeals,
 } from "./storage/verbs.ts";
+export { callActor, listDeadLetters, runActors, sendToActor, showActor } from "./actors/verbs.ts";

@@ -80,7 +80,7 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
   };
 }
 
-function endpointsIn({ endpoints, tls }: DataOptions): readonly string[] {
+export function endpointsIn({ endpoints, tls }: DataOptions): readonly string[] {
   const pattern =
     tls === undefined ? /^(?:https?:\/\/)?[^/@\s]+:\d+$/ : /^(?:https:\/\/)?[^/@\s]+:\d+$/;
   const isEndpoint = (text: string): boolean =>

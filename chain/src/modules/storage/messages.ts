@@ -37,6 +37,7 @@ export function termsFault(terms: Terms): string | undefined {
 }
 
 export function urlFault(url: string): string | undefined {
-  if (url.length <= storageLimits.urlBytesMax && urlPattern.test(url)) return undefined;
-  return `a URL is http(s)://HOST:PORT/PATH, without a password, in ${storageLimits.urlBytesMax} bytes`;
+  const { urlBytesMax } = storageLimits;
+  if (url.length <= urlBytesMax && urlPattern.test(url)) return undefined;
+  return `a URL is http(s)://HOST:PORT/PATH, without a password, in ${urlBytesMax} bytes`;
 }

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { createSecureContext } from "node:tls";
+import { createSecureContext, type SecureContextOptions } from "node:tls";
 import { DataNode } from "#client";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
@@ -39,22 +39,14 @@ export async function onNode<Value>(
   },
 ): Promise<Value> {
   const { place, work } = options;
-  const written =
-    place.endpoint ?? [...localEndpoints(context.home).values()][0] ?? endpointDefault;
-  const addresses = written.split(",").map((text) => addressFrom(text, place));
-  const { user: name } = place;
-  // Asked for first: a server closes a connection that stays idle while the user types.
-  const user =
-    name === undefined
-      ? undefined
-      : { name, password: place.password ?? (await passwordOf(context, place)) };
+  const { endpoints: addresses, user, tls } = await accessOf(context, place);
   const connection = {
-    node: await connect(addresses, place),
+    node: await connect(addresses, tls),
     async reconnect(): Promise<void> {
       this.node.close();
       // The endpoint that failed may still accept connections, so it is tried last.
       const next = addresses.indexOf(this.node.address) + 1;
-      this.node = await connect([...addresses.slice(next), ...addresses.slice(0, next)], place);
+      this.node = await connect([...addresses.slice(next), ...addresses.slice(0, next)], tls);
       if (user !== undefined) await this.node.signIn(user);
     },
   };
@@ -66,6 +58,36 @@ export async function onNode<Value>(
   } finally {
     connection.node.close();
   }
+}
+
+interface Access {
+  readonly endpoints: readonly string[];
+  readonly user: { readonly name: string; readonly password: string } | undefined;
+  readonly tls: SecureContextOptions;
+}
+
+/** Reads the files and asks for the password, and connects to nothing. */
+export async function accessOf(context: Context, place: DataPlace): Promise<Access> {
+  const written =
+    place.endpoint ?? [...localEndpoints(context.home).values()][0] ?? endpointDefault;
+  const addresses = written.split(",").map((text) => addressFrom(text, place));
+  const { user: name } = place;
+  // Asked for first: a server closes a connection that stays idle while the user types.
+  const user =
+    name === undefined
+      ? undefined
+      : { name, password: place.password ?? (await passwordOf(context, place)) };
+  const tls = {
+    ca: contentOf("--cacert", place.caFile),
+    cert: contentOf("--cert", place.certFile),
+    key: contentOf("--key", place.keyFile),
+  };
+  try {
+    createSecureContext(tls);
+  } catch (error) {
+    throw usage(`--cert and --key must be a certificate and its key in PEM (${String(error)})`);
+  }
+  return { endpoints: addresses, user, tls };
 }
 
 /** Under `--dry-run`, answers with the change that a command would make, and returns true. */
@@ -90,17 +112,7 @@ function addressFrom(text: string, { caFile, certFile, keyFile }: DataPlace): st
 }
 
 /** The first one where somebody listens. Nothing was asked before, so nothing happens twice. */
-async function connect(addresses: readonly string[], place: DataPlace): Promise<DataNode> {
-  const tls = {
-    ca: contentOf("--cacert", place.caFile),
-    cert: contentOf("--cert", place.certFile),
-    key: contentOf("--key", place.keyFile),
-  };
-  try {
-    createSecureContext(tls);
-  } catch (error) {
-    throw usage(`--cert and --key must be a certificate and its key in PEM (${String(error)})`);
-  }
+async function connect(addresses: readonly string[], tls: Access["tls"]): Promise<DataNode> {
   for (const address of addresses.slice(0, -1)) {
     const node = new DataNode(address, tls);
     if (await node.isThere()) return node;

@@ -32,7 +32,7 @@ const sayEveryMs = 1000;
 /** The node may be a block behind, or its member an entry. */
 const isTransient = /STORAGE_BUSY|CLUSTER_UNAVAILABLE|DEAL_UNKNOWN|PART_MISSING/;
 
-/** Where others reach this cluster: `--url`, else the local node with this data port, else `--node`. */
+/** Where others reach this cluster: `--url`, the local node with this data port, or `--node`. */
 export function publicUrl(
   context: Context,
   asked: DataPlace & { readonly url: string | undefined; readonly isDev: boolean },

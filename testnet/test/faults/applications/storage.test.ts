@@ -7,7 +7,7 @@ import { after, before, describe, it } from "mocha";
 import { Etcd3 } from "etcd3";
 import { dealStatusName, storageWires } from "@pyralog/chain/modules";
 import { createRpc, queryApp } from "@pyralog/wallet-cli/client";
-import { aHome, removeHome, startLocalNetwork } from "../e2e/a-local-network.ts";
+import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const done = ({ status, stdout, stderr }) => {
   assert.equal(status, 0, stderr);

@@ -1,0 +1,175 @@
+/**
+ * The actors of one bucket, for as long as a worker owns it: it reads their mail, follows new mail
+ * by a watch, and gives each actor one turn at a time. After any failure it reads everything again.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { etcd } from "@pyralog/chain/codec";
+import { textOf } from "./errors.ts";
+import { mailFrom, namesIn } from "./layout.ts";
+import { actorLimits } from "./limits.ts";
+import { itemOf, Mailbox, type Host } from "./mailbox.ts";
+import type { Entry } from "./store.ts";
+import type { ActorType } from "./types.ts";
+
+export interface Owned {
+  /** Of the bucket. */
+  readonly name: string;
+  readonly type: string;
+  readonly definition: ActorType;
+  readonly fence: etcd.Compare;
+  /** Ends the ownership. */
+  readonly signal: AbortSignal;
+}
+
+const reloadMs = 200;
+/** Also far below the longest delay that a timer of Node takes. */
+const sleepMsMax = 60_000;
+
+/** Resolves after the signal, when no handler runs any more. */
+export async function runBucket(host: Host, owned: Owned): Promise<void> {
+  for (let isTakeover = true; !owned.signal.aborted; isTakeover = false) {
+    const failure = await new Bucket(host, owned).run(isTakeover);
+    await sleep(reloadMs, undefined, { signal: owned.signal }).catch(() => undefined);
+    if (!owned.signal.aborted) host.log(`reading ${owned.name} again: ${textOf(failure)}`);
+  }
+}
+
+class Bucket {
+  readonly #host: Host;
+  readonly #owned: Owned;
+  readonly #failed = new AbortController();
+  readonly #signal: AbortSignal;
+  /** By id. */
+  readonly #mailboxes = new Map<string, Mailbox>();
+  readonly #ready = new Set<string>();
+  readonly #running = new Map<string, Promise<void>>();
+  readonly #sleeping = new Map<string, NodeJS.Timeout>();
+  /** Oldest first. */
+  readonly #idle = new Set<string>();
+
+  constructor(host: Host, owned: Owned) {
+    this.#host = host;
+    this.#owned = owned;
+    this.#signal = AbortSignal.any([owned.signal, this.#failed.signal]);
+  }
+
+  /** Resolves with what ended it. */
+  async run(isTakeover: boolean): Promise<unknown> {
+    const { store, layout } = this.#host;
+    const prefix = layout.bucket(this.#owned.name);
+    try {
+      const { succeeded: isOwner } = await store.txn({ compare: [this.#owned.fence] });
+      if (!isOwner) return "the bucket has another owner";
+      const after = await this.#load(prefix);
+      if (isTakeover) await this.#trySuspects();
+      for (const id of this.#mailboxes.keys()) this.#schedule(id);
+      for await (const entry of store.watch(prefix, { after, signal: this.#signal })) {
+        // Only this worker changes mail or writes timers, and knows what it has written.
+        const isNews = entry.value === undefined || entry.createRevision === entry.modRevision;
+        const id = isNews && entry.key.split("/").at(-2) === "messages" && this.#take(entry);
+        if (typeof id === "string") this.#schedule(id);
+      }
+    } catch (error) {
+      this.#failed.abort(error);
+    }
+    await Promise.all(this.#running.values());
+    for (const timer of this.#sleeping.values()) clearTimeout(timer);
+    return this.#failed.signal.reason;
+  }
+
+  /** Returns the revision. */
+  async #load(prefix: string): Promise<bigint> {
+    const all: (Entry & { readonly order: number })[] = [];
+    let revision = 0n;
+    for await (const page of this.#host.store.pages(prefix)) {
+      ({ revision } = page);
+      for (const entry of page.entries) {
+        all.push({ ...entry, order: mailFrom(entry.value ?? "").order ?? 0 });
+      }
+    }
+    all.sort((one, other) =>
+      one.createRevision === other.createRevision
+        ? one.order - other.order
+        : Number(one.createRevision - other.createRevision),
+    );
+    for (const entry of all) this.#take(entry);
+    return revision;
+  }
+
+  /** Returns the actor's id; undefined if the key concerns none. */
+  #take({ key, value, modRevision }: Entry): string | undefined {
+    const { type, definition, fence } = this.#owned;
+    const [id, kind, name = ""] = namesIn(key, 3) ?? [];
+    if (id === undefined || (kind !== "messages" && kind !== "timers")) return undefined;
+    const known = this.#mailboxes.get(id);
+    if (value === undefined) {
+      known?.remove({ kind, key });
+      return known === undefined ? undefined : id;
+    }
+    const mailbox = known ?? new Mailbox(this.#host, { type, id, definition, fence });
+    this.#mailboxes.set(id, mailbox);
+    mailbox.add(itemOf({ key, kind, name, mail: mailFrom(value), modRevision }));
+    return id;
+  }
+
+  /** Any message that is due may have ended the last owner. Each runs alone, and is counted. */
+  async #trySuspects(): Promise<void> {
+    for (const mailbox of this.#mailboxes.values()) {
+      const item = mailbox.next();
+      if (item === undefined || item.readyAt > Date.now()) continue;
+      await this.#host.alone(async () => {
+        if (!this.#signal.aborted) await mailbox.handle(item, true);
+      });
+    }
+  }
+
+  #schedule(id: string): void {
+    const mailbox = this.#mailboxes.get(id);
+    if (mailbox === undefined || this.#running.has(id) || this.#signal.aborted) return;
+    clearTimeout(this.#sleeping.get(id));
+    this.#sleeping.delete(id);
+    const waitMs = (mailbox.next()?.readyAt ?? Infinity) - Date.now();
+    if (waitMs <= 0) {
+      this.#idle.delete(id);
+      this.#ready.add(id);
+      return this.#start();
+    }
+    this.#ready.delete(id);
+    if (waitMs < Infinity) {
+      const timer = setTimeout(() => this.#schedule(id), Math.min(waitMs, sleepMsMax));
+      this.#sleeping.set(id, timer);
+    }
+    this.#rest(id);
+  }
+
+  #rest(id: string): void {
+    this.#idle.add(id);
+    const [oldest = id] = this.#idle;
+    if (this.#idle.size <= actorLimits.idleMax) return;
+    this.#idle.delete(oldest);
+    const mailbox = this.#mailboxes.get(oldest);
+    if (mailbox?.isEmpty === true) this.#mailboxes.delete(oldest);
+    else mailbox?.forgetState();
+  }
+
+  #start(): void {
+    for (const id of this.#ready) {
+      if (this.#running.size >= actorLimits.turnsMax || this.#signal.aborted) return;
+      this.#ready.delete(id);
+      this.#running.set(id, this.#turn(id));
+    }
+  }
+
+  async #turn(id: string): Promise<void> {
+    const mailbox = this.#mailboxes.get(id);
+    const item = mailbox?.next();
+    try {
+      await (item === undefined ? undefined : mailbox?.handle(item, false));
+    } catch (error) {
+      this.#failed.abort(error);
+    }
+    this.#running.delete(id);
+    this.#schedule(id);
+    this.#start();
+  }
+}

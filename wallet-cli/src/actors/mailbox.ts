@@ -1,0 +1,239 @@
+/**
+ * One actor on the worker that owns it. Each message ends in one transaction that holds only if
+ * the worker still owns the bucket, and neither the state nor the message has changed.
+ */
+import { randomUUID } from "node:crypto";
+import type { etcd } from "@pyralog/chain/codec";
+import { textOf } from "./errors.ts";
+import { encoded, mailFrom, type Layout, type Mail, type MailKind } from "./layout.ts";
+import { actorLimits } from "./limits.ts";
+import { ops, writtenAt, type Answer, type Entry, type Store } from "./store.ts";
+import { runTurn, type Effects } from "./turn.ts";
+import type { ActorAddress, ActorType } from "./types.ts";
+
+/** What the mailboxes of one worker share. */
+export interface Host {
+  readonly store: Store;
+  readonly layout: Layout;
+  readonly attempts: number;
+  readonly timeoutMs: number;
+  /** The lease under which handled ids and replies are kept. */
+  readonly retention: () => Promise<bigint>;
+  /** Mailboxes that were full when this worker last wrote to them. */
+  readonly full: Set<string>;
+  /** Runs the work after all that was given before. */
+  readonly alone: (work: () => Promise<void>) => Promise<void>;
+  readonly log: (line: string) => void;
+}
+
+export interface Item {
+  readonly key: string;
+  readonly kind: MailKind;
+  readonly name: string;
+  readonly mail: Mail;
+  readonly modRevision: bigint;
+  /** In milliseconds since the epoch: when it came, or is due. */
+  readonly readyAt: number;
+  /** Since when it waits for room in another mailbox. */
+  readonly blockedAt?: number;
+}
+
+interface Home {
+  readonly definition: ActorType;
+  readonly fence: etcd.Compare;
+}
+
+const [retryMsFirst, retryMsMax] = [100, 30_000];
+/** A turn that waits so long for room in a mailbox has failed once. */
+const [blockedPauseMs, blockedMsMax] = [500, 60_000];
+
+export function itemOf({ key, kind, name, mail, modRevision }: Omit<Item, "readyAt">): Item {
+  return { key, kind, name, mail, modRevision, readyAt: mail.dueAt ?? Date.now() };
+}
+
+export class Mailbox {
+  readonly #host: Host;
+  readonly #home: Home & ActorAddress;
+  readonly #actor: ActorAddress;
+  /** By key. Messages are in the order in which they were written. */
+  readonly #items = { messages: new Map<string, Item>(), timers: new Map<string, Item>() };
+  #state: { readonly text: string | undefined; readonly revision: bigint } | undefined;
+
+  constructor(host: Host, home: Home & ActorAddress) {
+    this.#host = host;
+    this.#home = home;
+    this.#actor = { type: home.type, id: home.id };
+  }
+
+  get isEmpty(): boolean {
+    return this.#items.messages.size + this.#items.timers.size === 0;
+  }
+
+  add(item: Item): void {
+    this.#items[item.kind].set(item.key, item);
+  }
+
+  remove({ kind, key }: Pick<Item, "kind" | "key">): void {
+    this.#items[kind].delete(key);
+  }
+
+  /** Frees the memory of an idle actor. */
+  forgetState(): void {
+    this.#state = undefined;
+  }
+
+  /** A message that has failed holds up those behind it. Timers take their turn by time. */
+  next(): Item | undefined {
+    let first = this.#items.messages.values().next().value;
+    for (const timer of this.#items.timers.values()) {
+      if (first === undefined || timer.readyAt < first.readyAt) first = timer;
+    }
+    return first;
+  }
+
+  /**
+   * With `isSuspect` the attempt is recorded first: the message may have ended the last worker.
+   * @throws if the transaction's outcome is unknown, or the worker's view is out of date
+   */
+  async handle(given: Item, isSuspect: boolean): Promise<void> {
+    const attempts = given.mail.attempts ?? 0;
+    if (attempts >= this.#host.attempts) return this.#bury(given, given.mail.error ?? "");
+    const error = "the worker ended while the handler ran";
+    const marked = { ...given.mail, attempts: attempts + 1, error };
+    const item = isSuspect ? await this.#rewrite(given, marked) : given;
+    const { store, layout, timeoutMs } = this.#host;
+    this.#state ??= stateFrom(await store.get(layout.state(this.#actor)));
+    const { definition } = this.#home;
+    const turn = { definition, actor: this.#actor, state: this.#state.text, mail: item.mail };
+    const outcome = await runTurn({ ...turn, messageId: idOf(item), timeoutMs }).then(
+      (effects) => ({ effects }),
+      (cause: unknown) => ({ failure: textOf(cause) }),
+    );
+    if ("failure" in outcome) return this.#fail(item, { attempts, error: outcome.failure });
+    const { effects } = outcome;
+    if (this.#timersAfter(item, effects) > actorLimits.timersMax) {
+      return this.#fail(item, {
+        attempts,
+        error: `an actor has ${actorLimits.timersMax} timers at most`,
+      });
+    }
+    const full = await this.#fullTarget(item, effects);
+    if (full === undefined) return this.#finish(item, effects);
+    const { blockedAt = Date.now() } = item;
+    // Two actors that wait for each other's mailbox would wait for ever.
+    if (Date.now() - blockedAt > blockedMsMax) {
+      return this.#fail(item, {
+        attempts,
+        error: `the mailbox of ${full.type} ${full.id} is full`,
+      });
+    }
+    return this.add({ ...item, blockedAt, readyAt: Date.now() + blockedPauseMs });
+  }
+
+  #timersAfter(item: Item, { timers }: Effects): number {
+    const names = new Set(Array.from(this.#items.timers.values(), ({ name }) => name));
+    if (item.kind === "timers") names.delete(item.name);
+    for (const [name, value] of timers) names[value === undefined ? "delete" : "add"](name);
+    return names.size;
+  }
+
+  async #fullTarget(item: Item, { sent }: Effects): Promise<ActorAddress | undefined> {
+    const { store, layout, full } = this.#host;
+    for (const to of sent) {
+      const mailbox = layout.mail(to, "messages");
+      if (!full.has(mailbox)) continue;
+      const waiting = (await store.txn({ success: [ops.count(mailbox)] })).count(0);
+      if (waiting - Number(item.key.startsWith(mailbox)) >= actorLimits.mailboxMax) return to;
+      full.delete(mailbox);
+    }
+    return undefined;
+  }
+
+  async #fail(
+    item: Item,
+    failed: { readonly attempts: number; readonly error: string },
+  ): Promise<void> {
+    const [attempts, { error }] = [failed.attempts + 1, failed];
+    const { type, id } = this.#actor;
+    this.#host.log(`${type} ${id}: ${item.mail.method} failed (attempt ${attempts}): ${error}`);
+    if (attempts >= this.#host.attempts) return this.#bury(item, error);
+    const dueAt = Date.now() + Math.min(retryMsFirst * 4 ** failed.attempts, retryMsMax);
+    await this.#rewrite(item, { ...item.mail, attempts, error, dueAt });
+    return undefined;
+  }
+
+  async #rewrite(item: Item, mail: Mail): Promise<Item> {
+    const answer = await this.#commit(item, [ops.put(item.key, { value: JSON.stringify(mail) })]);
+    const rewritten = itemOf({ ...item, mail, modRevision: answer.revision });
+    this.add(rewritten);
+    return rewritten;
+  }
+
+  async #bury(item: Item, error: string): Promise<void> {
+    const { method, payload } = item.mail;
+    const key = this.#host.layout.deadLetter(this.#actor, idOf(item));
+    const letter = ops.put(key, { value: JSON.stringify({ method, payload, error }) });
+    const replies = await this.#replies(item, JSON.stringify({ error }));
+    await this.#commit(item, [ops.delete(item.key), letter, ...replies]);
+    this.remove(item);
+    this.#host.log(`${this.#actor.type} ${this.#actor.id}: ${method} is the dead letter ${key}`);
+  }
+
+  async #finish(item: Item, { state, reply, sent, timers }: Effects): Promise<void> {
+    const { layout, full } = this.#host;
+    const timersPrefix = layout.mail(this.#actor, "timers");
+    const writes = new Map<string, string | undefined>([[item.key, undefined]]);
+    const isChanged = state !== this.#state?.text;
+    if (isChanged) writes.set(layout.state(this.#actor), state);
+    for (const [name, value] of timers) writes.set(timersPrefix + encoded(name), value);
+    for (const to of sent) writes.set(layout.mail(to, "messages") + randomUUID(), to.value);
+    const targets = [...new Set(sent.map((to) => layout.mail(to, "messages")))];
+    const answer = await this.#commit(item, [
+      ...Array.from(writes, ([key, value]) =>
+        value === undefined ? ops.delete(key) : ops.put(key, { value }),
+      ),
+      ...(await this.#replies(item, reply)),
+      ...targets.map((mailbox) => ops.count(mailbox)),
+    ]);
+    const { revision } = answer;
+    this.remove(item);
+    if (isChanged) this.#state = { text: state, revision: state === undefined ? 0n : revision };
+    for (const [name, value] of timers) {
+      const timer = { key: timersPrefix + encoded(name), kind: "timers", name } as const;
+      if (value === undefined) this.remove(timer);
+      else this.add(itemOf({ ...timer, mail: mailFrom(value), modRevision: revision }));
+    }
+    for (const [at, mailbox] of targets.entries()) {
+      if (answer.count(at - targets.length) >= actorLimits.mailboxMax) full.add(mailbox);
+    }
+  }
+
+  async #replies(item: Item, value: string): Promise<readonly etcd.RequestOp[]> {
+    const { layout, retention } = this.#host;
+    const { isRemembered, replyTo } = item.mail;
+    if (isRemembered !== true) return [];
+    // A sender must not make the worker write anywhere else.
+    const isAwaited = replyTo?.startsWith(`${layout.prefix}replies/`) === true;
+    const keys = [layout.done(this.#actor, idOf(item)), ...(isAwaited ? [replyTo] : [])];
+    const lease = await retention();
+    return keys.map((key) => ops.put(key, { value, lease }));
+  }
+
+  async #commit(item: Item, success: readonly etcd.RequestOp[]): Promise<Answer> {
+    const { store, layout } = this.#host;
+    const stateKey = layout.state(this.#actor);
+    const state = this.#state === undefined ? [] : [writtenAt(stateKey, this.#state.revision)];
+    const compare = [this.#home.fence, writtenAt(item.key, item.modRevision), ...state];
+    const answer = await store.txn({ compare, success });
+    if (answer.succeeded) return answer;
+    throw new Error(`a turn of ${this.#actor.type} ${this.#actor.id} was fenced off`);
+  }
+}
+
+function stateFrom(entry: Entry | undefined): { text: string | undefined; revision: bigint } {
+  return { text: entry?.value, revision: entry?.modRevision ?? 0n };
+}
+
+function idOf({ kind, name, mail }: Item): string {
+  return kind === "timers" && typeof mail.timerId === "string" ? mail.timerId : name;
+}

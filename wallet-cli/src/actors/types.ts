@@ -1,0 +1,70 @@
+/** What applications see of actors. These declarations name nothing of the package's inside. */
+
+export interface ActorAddress {
+  readonly type: string;
+  readonly id: string;
+}
+
+export interface ActorMessage {
+  readonly method: string;
+  /** Any JSON value. */
+  readonly payload?: unknown;
+}
+
+/** What a handler works on. All of it takes effect together after the handler, or not at all. */
+export interface Actor<State> extends ActorAddress {
+  /** Change it in place, or replace it. `undefined` deletes it. */
+  state: State;
+  /** The same whenever the handler runs again for this message: a key for outside effects. */
+  readonly messageId: string;
+  send(message: ActorAddress & ActorMessage): void;
+  /** Replaces the timer of this name. It fires once, not before its time. */
+  setTimer(name: string, message: ActorMessage & { readonly afterMs: number }): void;
+  cancelTimer(name: string): void;
+}
+
+export interface ActorType<State = unknown> {
+  /** The state of an actor that has none yet; `{}` by default. */
+  readonly initial?: State;
+  /** By method. The result is the reply; a throw makes the message run again. */
+  readonly on: Readonly<Record<string, Handler<State>>>;
+}
+
+/** A method's type, so that a handler may declare the payload that it expects. */
+type Handler<State> = { run(actor: Actor<State>, payload: unknown): unknown }["run"];
+
+export interface SendOptions {
+  readonly payload?: unknown;
+  /** The idempotency id: an actor takes a message with the same id once. Random by default. */
+  readonly id?: string | undefined;
+}
+
+export interface ActorReference {
+  /** Resolves when the message is durable. `isNew` is false if the actor knew its id already. */
+  send(method: string, options?: SendOptions): Promise<{ id: string; isNew: boolean }>;
+  /** Sends, and resolves with the reply. After a timeout, call again with the same id. */
+  call(
+    method: string,
+    options?: SendOptions & { readonly timeoutMs?: number | undefined },
+  ): Promise<unknown>;
+  /** Undefined if the actor has none. */
+  state(): Promise<unknown>;
+}
+
+export interface DeadLetter extends ActorAddress, ActorMessage {
+  readonly messageId: string;
+  readonly error: string;
+}
+
+export interface WorkerOptions {
+  /** A worker that is silent for so long loses its actors; 10 by default. */
+  readonly leaseSeconds?: number | undefined;
+  /** After so many failures a message is a dead letter; 5 by default. */
+  readonly attempts?: number | undefined;
+  /** For a handler; 30,000 by default. */
+  readonly timeoutMs?: number | undefined;
+  /** How long idempotency ids and replies are kept at least; 3,600 by default. */
+  readonly retentionSeconds?: number | undefined;
+  /** Is told of failures, which the worker survives. */
+  readonly log?: (line: string) => void;
+}

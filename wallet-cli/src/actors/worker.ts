@@ -1,0 +1,206 @@
+/**
+ * A worker registers the types that it hosts under a lease. Each bucket belongs to the worker with
+ * the highest hash of both names, which claims it once its last owner has let go or expired.
+ */
+import { hash, randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { runBucket } from "./bucket.ts";
+import { invalid, textOf } from "./errors.ts";
+import { bucketName, encoded, type Layout } from "./layout.ts";
+import { actorLimits } from "./limits.ts";
+import type { Host } from "./mailbox.ts";
+import { ops, writtenAt, type Entry, type Store } from "./store.ts";
+import type { ActorType, WorkerOptions } from "./types.ts";
+
+interface Holding {
+  readonly revision: bigint;
+  readonly ended: AbortController;
+  readonly running: Promise<void>;
+}
+
+interface Parts {
+  readonly store: Store;
+  readonly layout: Layout;
+  readonly types: Readonly<Record<string, unknown>>;
+  readonly options: WorkerOptions;
+}
+
+const tickMs = 500;
+/** A retention lease takes keys for so long, and so many that its expiry is a small write. */
+const [retentionWindowSeconds, retentionUsesMax] = [60, 2000];
+
+export class ActorWorker {
+  readonly #host: Host;
+  readonly #types: ReadonlyMap<string, ActorType>;
+  readonly #leaseSeconds: number;
+  readonly #retentionSeconds: number;
+  readonly #name = randomUUID();
+  readonly #held = new Map<string, Holding>();
+  readonly #stopped = new AbortController();
+  #lease = 0n;
+  #retention: { lease: Promise<bigint>; untilMs: number; uses: number } | undefined;
+  #suspect: Promise<unknown> = Promise.resolve();
+  #ticking: Promise<void> = Promise.resolve();
+
+  /** @throws ActorError `USAGE` */
+  constructor({ store, layout, types, options }: Parts) {
+    this.#types = typesIn(types);
+    const whole = (name: Exclude<keyof WorkerOptions, "log">, usual: number): number => {
+      const value = options[name] ?? usual;
+      if (Number.isInteger(value) && value >= 1 && value < 2 ** 31) return value;
+      throw invalid(`${name} is a whole number, 1 or more`);
+    };
+    this.#leaseSeconds = whole("leaseSeconds", 10);
+    this.#retentionSeconds = whole("retentionSeconds", 3600);
+    this.#host = {
+      store,
+      layout,
+      attempts: whole("attempts", 5),
+      timeoutMs: whole("timeoutMs", 30_000),
+      log: options.log ?? (() => undefined),
+      full: new Set(),
+      retention: () => this.#retentionLease(),
+      alone: (work) => {
+        const done = this.#suspect.then(work);
+        this.#suspect = done.catch(() => undefined);
+        return done;
+      },
+    };
+  }
+
+  get types(): readonly string[] {
+    return [...this.#types.keys()];
+  }
+
+  /** Resolves once it is registered. Later failures are logged, and it goes on. */
+  async start(): Promise<void> {
+    await this.#tick();
+    this.#ticking = this.#keepTicking();
+  }
+
+  /** Lets running handlers end, and hands its buckets over at once. */
+  async stop(): Promise<void> {
+    this.#stopped.abort();
+    await this.#ticking;
+    const held = [...this.#held.values()];
+    for (const { ended } of held) ended.abort();
+    await Promise.all(held.map(({ running }) => running));
+    // Otherwise the lease expires.
+    await this.#host.store.revoke(this.#lease).catch(() => undefined);
+  }
+
+  async #keepTicking(): Promise<void> {
+    const { signal } = this.#stopped;
+    for (let said = ""; ;) {
+      await sleep(tickMs, undefined, { signal }).catch(() => undefined);
+      if (signal.aborted) return;
+      const failure = await this.#tick().then(() => "", textOf);
+      if (failure !== "" && failure !== said) this.#host.log(`cannot renew the lease: ${failure}`);
+      said = failure;
+    }
+  }
+
+  async #tick(): Promise<void> {
+    const { store, layout } = this.#host;
+    const roster = { success: [ops.list(layout.workers()), ops.list(layout.owners())] };
+    let answer = await store.txn(roster);
+    const isListed = answer.entries(0).some(({ key }) => key.endsWith(this.#name));
+    if (!isListed || !(await store.renew(this.#lease))) {
+      await this.#register();
+      answer = await store.txn(roster);
+    }
+    const owners = new Map(answer.entries(1).map((entry) => [entry.key, entry]));
+    const changes = [...this.#types].flatMap(([type, definition]) => {
+      const hosts = answer
+        .entries(0)
+        .filter(({ value }) => value?.split(" ").includes(encoded(type)) === true);
+      return Array.from({ length: actorLimits.buckets }, (_, number) => {
+        const name = bucketName(type, number);
+        const isOwn = winnerOf(name, hosts)?.endsWith(this.#name) === true;
+        return this.#settle({ name, type, definition, isOwn }, owners.get(layout.owners() + name));
+      });
+    });
+    for (const result of await Promise.allSettled(changes)) {
+      if (result.status === "rejected") throw result.reason;
+    }
+  }
+
+  async #register(): Promise<void> {
+    const { store, layout, log } = this.#host;
+    if (this.#lease !== 0n) log("the lease has expired; registering again");
+    this.#retention = undefined;
+    const lease = await store.grant(this.#leaseSeconds);
+    const value = this.types.map((type) => encoded(type)).join(" ");
+    await store.txn({ success: [ops.put(layout.workers() + this.#name, { value, lease })] });
+    this.#lease = lease;
+  }
+
+  /** Never waits for a handler: the lease has to be renewed meanwhile. */
+  async #settle(
+    bucket: { name: string; type: string; definition: ActorType; isOwn: boolean },
+    owner: Entry | undefined,
+  ): Promise<void> {
+    const { store, layout } = this.#host;
+    const { name, isOwn } = bucket;
+    const key = layout.owners() + name;
+    const held = this.#held.get(name);
+    if (held !== undefined) {
+      if (!isOwn || owner?.modRevision !== held.revision) held.ended.abort();
+    } else if (owner?.value === this.#name) {
+      await store.txn({ compare: [writtenAt(key, owner.modRevision)], success: [ops.delete(key)] });
+    } else if (owner === undefined && isOwn) {
+      const claim = ops.put(key, { value: this.#name, lease: this.#lease });
+      const { succeeded, revision } = await store.txn({
+        compare: [writtenAt(key, 0n)],
+        success: [claim],
+      });
+      if (!succeeded) return;
+      const ended = new AbortController();
+      const owned = { ...bucket, fence: writtenAt(key, revision), signal: ended.signal };
+      const running = runBucket(this.#host, owned).then(() => void this.#held.delete(name));
+      this.#held.set(name, { revision, ended, running });
+    }
+  }
+
+  #retentionLease(): Promise<bigint> {
+    const now = performance.now();
+    let current = this.#retention;
+    if (current === undefined || now > current.untilMs || current.uses++ > retentionUsesMax) {
+      const windowSeconds = Math.min(retentionWindowSeconds, this.#retentionSeconds);
+      const lease = this.#host.store.grant(this.#retentionSeconds + windowSeconds);
+      lease.catch(() => (this.#retention = undefined));
+      current = { lease, untilMs: now + 1000 * windowSeconds, uses: 0 };
+      this.#retention = current;
+    }
+    return current.lease;
+  }
+}
+
+function winnerOf(bucket: string, workers: readonly Entry[]): string | undefined {
+  const scores = workers.map(({ key }) => hash("sha1", bucket + key) + key);
+  return scores.toSorted().at(-1);
+}
+
+function typesIn(given: Readonly<Record<string, unknown>>): ReadonlyMap<string, ActorType> {
+  const types = new Map<string, ActorType>();
+  for (const [name, definition] of Object.entries(given)) {
+    if (!isType(definition)) {
+      throw invalid(
+        `${name} is no actor type; write { initial: STATE, on: { METHOD(actor, payload) {…} } }`,
+      );
+    }
+    encoded(name);
+    types.set(name, definition);
+  }
+  if (types.size > 0) return types;
+  throw invalid("there is no actor type; export one such as `export const counter = { on: {…} }`");
+}
+
+function isType(value: unknown): value is ActorType {
+  const on: unknown = typeof value === "object" && value !== null ? Reflect.get(value, "on") : null;
+  return (
+    typeof on === "object" &&
+    on !== null &&
+    Object.values(on).every((one) => typeof one === "function")
+  );
+}
