@@ -77,8 +77,8 @@ export interface CheckedPart {
 /** What it reads, as it is before the transaction; or why not. */
 export function checkPart(judged: CheckedPart): Result<etcd.TxnResponse, PartRefusal> {
   const { txn, keyspace } = judged;
-  const refusal = checkAdmission(judged);
-  if (refusal !== undefined) return refused(refusal);
+  const admitted = admit(judged);
+  if (admitted.kind === "refused") return admitted;
   if (keysIn(keyspace, heldRanges(txn)) > judged.keysLeft) return refused("keys");
   if (!txn.compare.every((compare) => holds(keyspace, compare))) return refused("compare");
   const isMissing = txn.success.some(
@@ -93,17 +93,22 @@ export function checkEvaluatedPart(
   judged: CheckedPart,
   { refusal, keysHeld, reads }: Evaluation,
 ): Result<etcd.TxnResponse, string> {
-  const first = checkAdmission(judged) ?? (keysHeld > judged.keysLeft ? "keys" : refusal);
-  if (first !== "" || reads === undefined) return refused(first);
+  const admitted = admit(judged);
+  if (admitted.kind === "refused") return admitted;
+  if (keysHeld > judged.keysLeft) return refused("keys");
+  if (refusal !== "" || reads === undefined) return refused(refusal);
   const { length } = etcd.txnResponseWire.encode(reads);
   return length > judged.readsBytesMax ? refused("reads") : ok(reads);
 }
 
-function checkAdmission(judged: CheckedPart): PartRefusal | undefined {
-  const { txn, holds: locks } = judged;
-  const isHeld = (): boolean =>
-    [...heldRanges(txn), ...readRanges(txn)].some((range) => locks.touches(range));
-  return checkPartRequest(judged) ?? (isHeld() ? "held" : undefined);
+function admit(judged: CheckedPart): Result<undefined, PartRefusal> {
+  const { txn } = judged;
+  const refusal = checkPartRequest(judged);
+  if (refusal !== undefined) return refused(refusal);
+  const ranges = heldRanges(txn);
+  const isHeld = [...ranges, ...readRanges(txn)].some((range) => judged.holds.touches(range));
+  if (isHeld) return refused("held");
+  return ok(undefined);
 }
 
 type Requested = Pick<CheckedPart, "txn" | "account" | "grants" | "keyspace">;
