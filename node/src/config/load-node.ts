@@ -60,7 +60,9 @@ export function hasChain(sources: ConfigSources): boolean {
 export function loadDataNode(sources: ConfigSources): DataSetup {
   requireNodeHome(sources.home);
   const config = loadConfig(sources);
-  return { config, nodeKey: orThrow(loadNodeKey(config.paths.nodeKey)), etcd: undefined };
+  const etcd = loadEtcdAccess(config, sources.environment);
+  if (etcd.kind === "refused") throw new ConfigError(etcd.error);
+  return { config, nodeKey: orThrow(loadNodeKey(config.paths.nodeKey)), etcd: etcd.value };
 }
 
 /** The setup if all is right, and every mistake otherwise. */
