@@ -1,6 +1,6 @@
 /** Follows a chain's blocks over the RPC: how many transactions are in them, and how far apart. */
 import { timeFromRfc3339 } from "@pyralog/chain/types";
-import { createRpc, fetchStatus, type Rpc } from "@pyralog/wallet-cli/client";
+import { createRpc, type Rpc } from "@pyralog/wallet-cli/client";
 
 interface Block {
   readonly height: number;
@@ -38,7 +38,7 @@ export class Blocks {
 
   async #update(): Promise<void> {
     const from = this.#height + 1;
-    if ((await fetchStatus(this.#rpc)).height < from) return;
+    if ((await fetchHeight(this.#rpc)) < from) return;
     const answer = await this.#rpc.call("blockchain", {
       minHeight: String(from),
       maxHeight: String(from + 19),
@@ -49,6 +49,21 @@ export class Blocks {
       this.#height = meta.height;
     }
   }
+}
+
+/** From `status` alone, which CometBFT answers whatever its application is. */
+export async function fetchHeight(rpc: Rpc): Promise<number> {
+  const answer = await rpc.call("status", {});
+  if (!isStatusAnswer(answer)) throw new Error("status: an answer of another shape");
+  return Number(answer.sync_info.latest_block_height);
+}
+
+interface StatusAnswer {
+  readonly sync_info: { readonly latest_block_height: string };
+}
+
+function isStatusAnswer(answer: unknown): answer is StatusAnswer {
+  return typeof answer === "object" && answer !== null && "sync_info" in answer;
 }
 
 interface BlockchainAnswer {

@@ -1,8 +1,9 @@
 /** What the parts of the validator's benchmark share. */
+import { createRpc } from "@pyralog/wallet-cli/client";
 import type { Figure } from "../measure.ts";
+import { fetchHeight } from "../network/blocks.ts";
 import type { LoadedNode } from "../network/load.ts";
 import { cpuMicrosOf } from "../network/usage.ts";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
 
 export interface Comparison {
   readonly report: (figure: Figure) => void;
@@ -41,8 +42,7 @@ export interface Progress {
 }
 
 export async function progressOf({ rpc, pid }: LoadedNode): Promise<Progress> {
-  const { height } = await fetchStatus(createRpc(rpc));
-  return { height: Number(height), cpuMicros: cpuMicrosOf(pid) };
+  return { height: await fetchHeight(createRpc(rpc)), cpuMicros: cpuMicrosOf(pid) };
 }
 
 export function cpuMsPerBlock(from: Progress, to: Progress): number {
