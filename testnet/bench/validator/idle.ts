@@ -6,9 +6,12 @@ import { startLocal } from "../network/local.ts";
 import { startOriginalNetwork } from "../peers/original-network.ts";
 import { cpuMsPerBlock, progressOf, reportPair, type Comparison } from "./comparison.ts";
 
-/** Until the clusters have found each other. The compiler needs thousands of blocks to settle. */
-const settleMs = 10_000;
-const measuredMs = 25_000;
+/**
+ * Until the clusters have found each other and V8 has collected what the start left. The code is
+ * still cold then: the compiler needs thousands of blocks.
+ */
+const settleMs = 20_000;
+const measuredMs = 20_000;
 
 export async function measureIdle({ report, program, scale }: Comparison): Promise<void> {
   const local = await startLocal({});
