@@ -39,30 +39,29 @@ describe("a group's table in RocksDB", () => {
   });
 });
 
-describe("a table in RocksDB", () => {
-  /** Writes 300 KB to a buffer of 1 MB, and counts the sorted files before it is closed. */
-  async function filesAfter(batches: number): Promise<number> {
-    const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));
-    const path = join(directory, "data.db");
-    const writes = Array.from({ length: 300 }, (_, at) => ({
-      key: Uint8Array.of(at >> 8, at % 256),
-      value: prng.bytes(at % 10 === 0 ? at % 66 : 1_100),
-    }));
-    const table = await openTable(path, { bufferBytes: 1024 * 1024 });
-    try {
-      const size = writes.length / batches;
-      for (let at = 0; at < writes.length; at += size)
-        await table.write(writes.slice(at, at + size));
-      const count = (): number => readdirSync(path).filter((name) => name.endsWith(".sst")).length;
-      if (batches > 1) while (count() === 0) await setTimeout(5);
-      for (const { key, value } of writes) assert.deepEqual(table.getSync(key), value);
-      return count();
-    } finally {
-      await table.close();
-      rmSync(directory, { recursive: true });
-    }
+/** Writes 300 KB to a buffer of 1 MB, and counts the sorted files before it is closed. */
+async function filesAfter(batches: number): Promise<number> {
+  const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));
+  const path = join(directory, "data.db");
+  const writes = Array.from({ length: 300 }, (_, at) => ({
+    key: Uint8Array.of(at >> 8, at % 256),
+    value: prng.bytes(at % 10 === 0 ? at % 66 : 1_100),
+  }));
+  const table = await openTable(path, { bufferBytes: 1024 * 1024 });
+  try {
+    const size = writes.length / batches;
+    for (let at = 0; at < writes.length; at += size) await table.write(writes.slice(at, at + size));
+    const count = (): number => readdirSync(path).filter((name) => name.endsWith(".sst")).length;
+    if (batches > 1) while (count() === 0) await setTimeout(5);
+    for (const { key, value } of writes) assert.deepEqual(table.getSync(key), value);
+    return count();
+  } finally {
+    await table.close();
+    rmSync(directory, { recursive: true });
   }
+}
 
+describe("a table in RocksDB", () => {
   it("writes out a buffer early only if many small batches fill it", async () => {
     assert.equal(await filesAfter(1), 0);
     assert.equal(await filesAfter(300), 1);
