@@ -115,6 +115,11 @@ interface BlockRequest {
 export interface PrepareProposalRequest extends BlockRequest {
   readonly txBytesMax: bigint;
   readonly localLastCommit: CommitInfo;
+  /**
+   * For mined blocks: only drop what cannot stand in the block, so that every node gets the same
+   * answer. The work then throws `ProofsOwed` like that of `processProposal`.
+   */
+  readonly keepsOrder?: boolean;
 }
 
 export interface PrepareProposalResponse {

@@ -108,11 +108,19 @@ export const commitSigWire = message("tendermint.types.CommitSig", {
   signature: bytes(4),
 });
 
-export const commitWire = message("tendermint.types.Commit", {
+const commitFields = {
   height: int64(1),
   round: int32(2),
   blockId: embedded(3, blockIdWire),
   signatures: repeated(4, commitSigWire),
+};
+
+export const commitWire = message("tendermint.types.Commit", commitFields);
+
+/** As stores and block sync hold it. Without a certificate it has the bytes of `commitWire`. */
+export const certifiedCommitWire = message("tendermint.types.Commit", {
+  ...commitFields,
+  certificate: bytes(100),
 });
 
 export const extendedCommitSigWire = message("tendermint.types.ExtendedCommitSig", {

@@ -1,8 +1,8 @@
 /**
  * Consensus engines, and the rule by which a validator signs. `tendermint/` decides one block per
- * height after "The latest gossip on BFT consensus" (arXiv 1807.04938); a later engine is a
- * sibling folder. Nothing here waits, reads a clock or keeps a file: what must be done outside is
- * an effect, and what came of it an input.
+ * height after "The latest gossip on BFT consensus" (arXiv 1807.04938); the other engines are
+ * its siblings, named in `engine/registry.ts`. Nothing here waits, reads a clock or keeps a file:
+ * what must be done outside is an effect, and what came of it an input.
  */
 export { ConsensusError, type ConsensusErrorCode } from "./consensus-error.ts";
 export { decodeSignRecord, encodeSignRecord } from "./sign-rule/encode-record.ts";
@@ -40,3 +40,26 @@ export { decodeWalEntry, encodeWalEntry, walEntryHeight } from "./tendermint/enc
 export type { WalEntry } from "./tendermint/wal-entry.ts";
 export { limits as consensusLimits, timeoutsDefault, type Timeouts } from "./tendermint/limits.ts";
 export { Tendermint, type TendermintOptions } from "./tendermint/tendermint.ts";
+export {
+  engineLimits,
+  type Engine,
+  type EngineContext,
+  type EngineDefinition,
+  type EngineEffect,
+  type EngineInput,
+  type EngineInputBody,
+  type EngineParameter,
+  type EngineStatus,
+  type FinalChain,
+  type MiningJob,
+  type NamedBlock,
+} from "./engine/engine.ts";
+export {
+  chooseEngine,
+  engineNames,
+  engineOf,
+  engineParameters,
+  isEngineName,
+  type ChosenEngine,
+  type EngineName,
+} from "./engine/registry.ts";

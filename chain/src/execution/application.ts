@@ -35,7 +35,7 @@ import { runGenesis } from "./genesis/genesis-run.ts";
 import { HotState } from "./state/hot-state.ts";
 import { limits } from "./limits.ts";
 import { Overlay, type StateChange } from "./state/overlay.ts";
-import { acceptsTransactions, selectTransactions } from "./block/propose.ts";
+import { acceptsTransactions, filterTransactions, selectTransactions } from "./block/propose.ts";
 import { answerQuery, applicationVersion } from "./query/query-router.ts";
 import type { OfferHistory } from "./ranking.ts";
 import { hashEachTx, hashTx } from "./tx/transaction-cache.ts";
@@ -146,7 +146,8 @@ export class TransactionApplication implements Application {
     const create = (): Work<BlockRun> => this.#createRun({ ...request, lastCommit });
     const history = this.#offerHistory;
     const offered = request.txs.map(hashTx);
-    const selection = yield* selectTransactions(offered, { create, txBytesMax, history });
+    const choose = request.keepsOrder === true ? filterTransactions : selectTransactions;
+    const selection = yield* choose(offered, { create, txBytesMax, history });
     const txs = selection.txs.map(({ bytes }) => bytes);
     this.#remember(blockKey({ ...request, lastCommit, txs }), selection.run);
     return { txs, poisonous: selection.poisonous };

@@ -5,13 +5,18 @@ import type { CommitInfo, FinalizeBlockRequest, Misbehavior, ProcessProposalRequ
 import type { BlockId, Block, Commit, Evidence, ValidatorSet } from "#types";
 import type { ChainState } from "./chain-state.ts";
 
+/**
+ * Under an engine with certificates no block carries a commit: every validator of the last block
+ * then counts as having voted, so that all are rewarded and none is jailed.
+ */
 export function commitInfoOf(commit: Commit, validators: ValidatorSet | undefined): CommitInfo {
-  if (commit.signatures.length === 0) return { round: 0, votes: [] };
+  const isEmpty = commit.signatures.length === 0;
+  if (isEmpty && validators === undefined) return { round: 0, votes: [] };
   const set = defined(validators, "a commit has validators");
-  assert(commit.signatures.length === set.validators.length, "one place per validator");
+  assert(isEmpty || commit.signatures.length === set.validators.length, "one place per validator");
   const votes = set.validators.map(({ address, power }, index) => ({
     validator: { address, power },
-    blockIdFlag: commit.signatures[index]?.kind ?? "absent",
+    blockIdFlag: commit.signatures[index]?.kind ?? "commit",
   }));
   return { round: commit.round, votes };
 }

@@ -22,6 +22,8 @@ export function makeBlock(
     readonly evidence: readonly Evidence[];
     readonly lastCommit: Commit;
     readonly proposerAddress: Address;
+    /** Only under engines whose blocks carry no commit to take it from. */
+    readonly time?: Block["header"]["time"];
   },
 ): Block {
   const { txs, evidence, lastCommit, proposerAddress } = contents;
@@ -31,7 +33,7 @@ export function makeBlock(
       version: { block: blockProtocol, app: state.consensusParams.version.app },
       chainId: state.chainId,
       height,
-      time: blockTime(state, lastCommit),
+      time: contents.time ?? blockTime(state, lastCommit),
       lastBlockId: state.lastBlockId,
       lastCommitHash: hashCommit(lastCommit),
       dataHash: hashTxs(txs),

@@ -6,6 +6,7 @@
 import { equalBytes, ok, refused, type Result } from "#base";
 import {
   blockProtocol,
+  emptyCommit,
   encodeCommit,
   equalBlockIds,
   hashCommit,
@@ -42,6 +43,9 @@ export function validateBlock(
   const { block, judges, verified } = options;
   const header = checkHeader(state, block.header);
   if (header.kind === "refused") return header;
+  if (state.validators.indexOf(block.header.proposerAddress) === undefined) {
+    return refused(replicaError("BLOCK_PROPOSER", { height: block.header.height }));
+  }
   const body = checkBody(block);
   if (body.kind === "refused") return body;
   const isVerified =
@@ -57,6 +61,24 @@ export function validateBlock(
     return refused(replicaError("BLOCK_EVIDENCE", { reason: evidence.error.message }));
   }
   return ok(block);
+}
+
+/** The same under an engine with certificates, which judges the proposer itself. */
+export function validateCertifiedBlock(
+  state: ChainState,
+  block: Block,
+): Result<Block, ReplicaError> {
+  const header = checkHeader(state, block.header);
+  if (header.kind === "refused") return header;
+  const { height, time } = block.header;
+  if (!equalBytes(encodeCommit(block.lastCommit), encodeCommit(emptyCommit))) {
+    return refused(replicaError("BLOCK_LAST_COMMIT", { reason: "this engine has none" }));
+  }
+  if (block.evidence.length > 0) {
+    return refused(replicaError("BLOCK_EVIDENCE", { reason: "this engine has none" }));
+  }
+  if (time <= state.lastBlockTime) return refused(replicaError("BLOCK_TIME", { height, time }));
+  return checkBody(block);
 }
 
 function checkHeader(state: ChainState, header: Header): Result<Header, ReplicaError> {
@@ -80,7 +102,6 @@ function checkHeader(state: ChainState, header: Header): Result<Header, ReplicaE
       !equalBytes(header.nextValidatorsHash, hashValidatorSet(state.nextValidators)),
       "BLOCK_NEXT_VALIDATORS_HASH",
     ],
-    [state.validators.indexOf(header.proposerAddress) === undefined, "BLOCK_PROPOSER"],
   ];
   for (const [isWrong, code] of wrong) {
     if (isWrong) return refused(replicaError(code, { height: header.height }));

@@ -1,6 +1,12 @@
 /** Commits: who signed for a block, place by place in the order of the validator set. */
 import { emptyBytes } from "#base";
-import { commitWire, extendedCommitWire, type commitSigWire, type MessageValue } from "#codec";
+import {
+  certifiedCommitWire,
+  extendedCommitWire,
+  type commitSigWire,
+  type commitWire,
+  type MessageValue,
+} from "#codec";
 import { blockIdFromWire, blockIdToWire, equalBlockIds, isBlock, nil } from "./block-id.ts";
 import { createAddress, createHeight, createRound, createSignature, zeroTime } from "./create.ts";
 import { validatorsMax } from "./limits.ts";
@@ -78,17 +84,25 @@ export function commitFromWire(wire: CommitWire): Commit {
 export function checkCommitBasic(commit: Commit): Commit {
   if (commit.height === 0n) return commit;
   if (!isBlock(commit.blockId)) throw typesError("COMMIT_NIL");
-  if (commit.signatures.length === 0) throw typesError("COMMIT_EMPTY");
+  if (commit.signatures.length === 0 && commit.certificate === undefined) {
+    throw typesError("COMMIT_EMPTY");
+  }
   return commit;
 }
 
 export function encodeCommit(commit: Commit): Uint8Array {
-  return commitWire.encode(commitToWire(commit));
+  const { certificate = emptyBytes } = commit;
+  return certifiedCommitWire.encode({ ...commitToWire(commit), certificate });
 }
 
 /** @throws CodecError | TypesError unless it is a well-formed commit. */
 export function decodeCommit(bytes: Uint8Array): Commit {
-  return commitFromWire(commitWire.decode(bytes, { itemsMax: 2 * validatorsMax }));
+  const wire = certifiedCommitWire.decode(bytes, { itemsMax: 2 * validatorsMax });
+  const { certificate } = wire;
+  if (certificate.length === 0 || wire.signatures.length > 0) return commitFromWire(wire);
+  const place = { height: createHeight(wire.height), round: createRound(wire.round) };
+  const blockId = blockIdFromWire(wire.blockId);
+  return checkCommitBasic({ ...place, blockId, signatures: [], certificate });
 }
 
 /**

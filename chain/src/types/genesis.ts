@@ -27,11 +27,19 @@ export interface GenesisValidator {
   readonly name: string;
 }
 
+/** `consensus_engine`. Whether names and values are known is for `chooseEngine` to say. */
+export interface EngineChoice {
+  readonly name: string;
+  readonly params: Readonly<Record<string, number>>;
+}
+
 export interface GenesisDocument {
   readonly genesisTime: Time;
   readonly chainId: string;
   readonly initialHeight: Height;
   readonly consensusParams: ConsensusParams;
+  /** Absent means Tendermint. */
+  readonly engine?: EngineChoice;
   /** May be empty: then the application names them in InitChain. */
   readonly validators: readonly GenesisValidator[];
   readonly appHash: Uint8Array;
@@ -50,7 +58,9 @@ export function parseGenesis(text: string): Result<GenesisDocument, TypesError> 
 function readGenesis(text: string): GenesisDocument {
   const node = new JsonNode(parseJson(text));
   const params = node.get("consensus_params");
+  const engine = node.get("consensus_engine");
   const genesis = {
+    ...(engine.absent ? {} : { engine: engineChoiceOf(engine) }),
     genesisTime: genesisTimeOf(node.get("genesis_time")),
     chainId: chainIdOf(node.get("chain_id")),
     initialHeight: initialHeightOf(node.get("initial_height")),
@@ -62,6 +72,19 @@ function readGenesis(text: string): GenesisDocument {
   const valid = validateConsensusParams(genesis.consensusParams);
   if (valid.kind === "refused") throw valid.error;
   return genesis;
+}
+
+function engineChoiceOf(node: JsonNode): EngineChoice {
+  const other = node.members().find((member) => member !== "name" && member !== "params");
+  if (other !== undefined) throw unfit(node.get(other), 'it under "params"');
+  const params = node.get("params");
+  const values = params.members().map((key) => [key, Number(params.get(key).int64())] as const);
+  return { name: node.get("name").text(), params: Object.fromEntries(values) };
+}
+
+function engineChoiceToJson({ name, params }: EngineChoice): JsonObject {
+  const values = Object.entries(params).map(([key, value]) => [key, String(value)] as const);
+  return { name, params: Object.fromEntries(values) };
 }
 
 function parseJson(text: string): unknown {
@@ -148,12 +171,13 @@ export function genesisToText(genesis: GenesisDocument): string {
 }
 
 function genesisHead(genesis: GenesisDocument): JsonObject {
-  const { validators } = genesis;
+  const { validators, engine } = genesis;
   return {
     genesis_time: timeToRfc3339(genesis.genesisTime),
     chain_id: genesis.chainId,
     initial_height: String(genesis.initialHeight),
     consensus_params: consensusParamsToJson(genesis.consensusParams),
+    ...(engine === undefined ? {} : { consensus_engine: engineChoiceToJson(engine) }),
     ...(validators.length === 0 ? {} : { validators: validators.map(validatorToJson) }),
     app_hash: hexToJson(genesis.appHash),
   };

@@ -60,6 +60,7 @@ export {
   genesisToJson,
   genesisToText,
   parseGenesis,
+  type EngineChoice,
   type GenesisDocument,
   type GenesisValidator,
 } from "./genesis.ts";
@@ -146,7 +147,7 @@ export {
 } from "./results.ts";
 export { proposalSignBytes, voteExtensionSignBytes, voteSignBytes } from "./sign-bytes.ts";
 export { timeFromRfc3339, timeFromWire, timeToRfc3339, timeToWire } from "./time.ts";
-export { TypesError, type TypesErrorCode } from "./types-error.ts";
+export { typesError, TypesError, type TypesErrorCode } from "./types-error.ts";
 export {
   checkValidatorBasic,
   createValidatorSet,

@@ -40,6 +40,13 @@ export class JsonNode {
     return new JsonNode(inside, path);
   }
 
+  /** The names in an object. */
+  members(): readonly string[] {
+    if (this.absent) return [];
+    if (!isObject(this.value)) throw this.refusal("an object");
+    return Object.keys(this.value);
+  }
+
   list(): readonly JsonNode[] {
     if (this.absent) return [];
     if (!Array.isArray(this.value)) throw this.refusal("a list");

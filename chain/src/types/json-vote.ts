@@ -77,6 +77,7 @@ export function commitToJson(commit: Commit): JsonObject {
     round: commit.round,
     block_id: blockIdToJson(commit.blockId),
     signatures: commit.signatures.map(commitSigToJson),
+    ...(commit.certificate === undefined ? {} : { certificate: bytesToJson(commit.certificate) }),
   };
 }
 
@@ -96,7 +97,9 @@ export function commitFromJson(json: unknown): Commit {
 }
 
 export function commitFromNode(node: JsonNode): Commit {
+  const certificate = node.get("certificate");
   return checkCommitBasic({
+    ...(certificate.absent ? {} : { certificate: certificate.base64() }),
     height: createHeight(node.get("height").int64()),
     round: createRound(node.get("round").int32()),
     blockId: blockIdFromNode(node.get("block_id")),

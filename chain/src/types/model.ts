@@ -96,6 +96,11 @@ export interface Commit {
   readonly round: Round;
   readonly blockId: BlockIdOrNil;
   readonly signatures: readonly CommitSig[];
+  /**
+   * In place of signatures, the proof of finality of an engine without Tendermint's votes. Such a
+   * commit is stored and synced beside its block, and never part of the next one.
+   */
+  readonly certificate?: Uint8Array;
 }
 
 export interface Header {

@@ -168,6 +168,15 @@ export interface Wire {
   stop(): Promise<void>;
 }
 
+/** Searches for proof of work beside the event loop. */
+export interface Miner {
+  /** Replaces the last job, or stops if undefined. `found` is called at most once, and later. */
+  mine(
+    job: { readonly header: Uint8Array; readonly target: bigint } | undefined,
+    found: (nonce: bigint) => void,
+  ): void;
+}
+
 /** A connected peer as operators see it. */
 export interface WirePeer {
   readonly peer: PeerId;

@@ -6,6 +6,7 @@
 import { assert, defined } from "#base";
 import type { Crypto } from "#crypto";
 import { createTime, type Address, type Time } from "#types";
+import type { Engine, EngineStatus } from "../engine/engine.ts";
 import { adoptRecord, obeyRecord, resumeRound } from "./adopt-record.ts";
 import type { Effect } from "./effect.ts";
 import { fireRule } from "./fire-rule.ts";
@@ -36,7 +37,7 @@ export interface TendermintOptions {
   readonly timeouts?: Partial<Timeouts>;
 }
 
-export class Tendermint {
+export class Tendermint implements Engine<Input, Effect> {
   readonly #settings: EngineSettings;
   #state: HeightState | undefined;
   #view: RoundState | undefined;
@@ -67,6 +68,11 @@ export class Tendermint {
   /** What gossip and RPC may see, from the first height on. A next height makes a new view. */
   roundState(): RoundState {
     return defined(this.#view, "a height was started");
+  }
+
+  status(): EngineStatus {
+    const view = this.#view;
+    return view === undefined ? {} : { view: view.round, leader: view.proposer.address };
   }
 
   #take(turn: Turn, input: Input): void {

@@ -68,6 +68,43 @@ function* select(
   return { run, txs: taken, poisonous };
 }
 
+/**
+ * Those that can stand in the block, in the given order. Nothing local decides: no ranking, no
+ * history, no unchecked proof.
+ * @throws ProofsOwed
+ * @yields a pause
+ */
+export function* filterTransactions(txs: readonly HashedTx[], block: Offer): Work<Selection> {
+  let selection = yield* filter(txs, { ...block, isCareful: false });
+  if (!isSound(selection.run)) selection = yield* filter(txs, { ...block, isCareful: true });
+  yield undefined;
+  yield* selection.run.end();
+  return selection;
+}
+
+function* filter(
+  txs: readonly HashedTx[],
+  { create, txBytesMax, isCareful }: Offer & { readonly isCareful: boolean },
+): Work<Selection> {
+  const run = yield* create();
+  const taken: HashedTx[] = [];
+  const poisonous: Uint8Array[] = [];
+  let size = 0n;
+  for (const [index, tx] of txs.entries()) {
+    if (index % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
+    const grown = size + BigInt(sizeInBlock(tx.bytes));
+    if (grown > txBytesMax || !run.hasRoomFor(tx)) continue;
+    const { fate } = yield* tryDeliver(run, { tx, isCareful });
+    if (fate === "poisonous") poisonous.push(tx.bytes);
+    if (fate === "taken") {
+      taken.push(tx);
+      size = grown;
+    }
+  }
+  run.requireVerdicts();
+  return { run, txs: taken, poisonous };
+}
+
 function* tryDeliver(
   run: BlockRun,
   attempt: { readonly tx: HashedTx; readonly cpuMax?: bigint; readonly isCareful: boolean },

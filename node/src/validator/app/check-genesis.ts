@@ -1,4 +1,5 @@
 import { bytesFromText } from "@pyralog/chain/base";
+import { chooseEngine } from "@pyralog/chain/consensus";
 import { GenesisError, runGenesis, type GenesisRun } from "@pyralog/chain/execution";
 import { blockBytesCarried, isCarried } from "@pyralog/chain/modules";
 import type { StateReader } from "@pyralog/chain/merkle";
@@ -19,6 +20,12 @@ const nothing: StateReader = { get: () => undefined, scan: () => [] };
 /** Runs the genesis on nothing and throws the outcome away: the first fault, or none. */
 export function checkGenesis(genesis: GenesisDocument): readonly GenesisProblem[] {
   const { consensusParams } = genesis;
+  const engine = chooseEngine(genesis.engine);
+  if (engine.kind === "refused") {
+    const { key, value, want } = engine.error.facts;
+    const problem = "no consensus engine of this version can run with it";
+    return [{ key: String(key), value: String(value), problem, remedy: `write ${String(want)}` }];
+  }
   if (!isCarried(consensusParams)) {
     return [
       {

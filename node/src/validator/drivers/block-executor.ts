@@ -6,7 +6,6 @@
  */
 import type { Application, FinalizeBlockResponse } from "@pyralog/chain/abci";
 import { equalBytes, type Result } from "@pyralog/chain/base";
-import type { Effect } from "@pyralog/chain/consensus";
 import type { Crypto } from "@pyralog/chain/crypto";
 import {
   encodeChainState,
@@ -15,6 +14,7 @@ import {
   processRequestOf,
   replicaError,
   validateBlock,
+  validateCertifiedBlock,
   type ChainState,
   type ReplicaError,
 } from "@pyralog/chain/replica";
@@ -26,6 +26,7 @@ import {
   type Commit,
   type Evidence,
   type Height,
+  type Part,
   type Vote,
 } from "@pyralog/chain/types";
 import type { Clock, Log, Metrics, ProofChecker, Table, Timers } from "#ports";
@@ -37,14 +38,21 @@ import { ProofDriver } from "./proof-driver.ts";
 import { pauseIfMany, runSliced } from "./sliced.ts";
 import type { WriteBehind } from "./write-behind.ts";
 
-type DecidedBlock = Extract<Effect, { kind: "decided" }>;
-
 interface Named {
   readonly block: Block;
   readonly blockId: BlockId;
 }
 
+interface DecidedBlock extends Named {
+  readonly parts: readonly Part[];
+  readonly commit: Commit;
+  /** It did not come from block sync, even if it was not checked here. */
+  readonly isLive?: boolean;
+}
+
 export interface ExecutorWorld {
+  /** The engine's blocks are final by a certificate, and carry no commit. */
+  readonly isCertified?: boolean;
   readonly application: Application;
   readonly blockStore: BlockStore;
   readonly stateStore: StateStore;
@@ -129,7 +137,10 @@ export class BlockExecutor {
     await evidence.prepare(block.evidence, this.#state.consensusParams.evidence.maxBytes);
     const judges = { crypto, evidence: (pieces: readonly Evidence[]) => evidence[check](pieces) };
     const verified = check === "checkDecided" ? this.#lastSeenCommit : undefined;
-    const verdict = validateBlock(this.#state, { block, judges, verified });
+    const verdict =
+      this.#world.isCertified === true
+        ? validateCertifiedBlock(this.#state, block)
+        : validateBlock(this.#state, { block, judges, verified });
     if (verdict.kind === "ok") this.#valid = blockIdKey(blockId);
     return verdict;
   }
@@ -155,10 +166,11 @@ export class BlockExecutor {
    * Block and commit, durable, before anything follows from them. One that was not proposed here
    * but came decided out of a peer's store is validated first.
    */
-  async save({ block, blockId, parts, commit }: DecidedBlock): Promise<void> {
+  async save({ block, blockId, parts, commit, isLive = false }: DecidedBlock): Promise<void> {
     const { blockStore, writeBehind } = this.#world;
-    this.#fetched = this.#valid === blockIdKey(blockId) ? 0 : this.#fetched + 1;
-    if (this.#fetched > 0) agreed(await this.#validate({ block, blockId }, "checkDecided"));
+    const isChecked = this.#valid === blockIdKey(blockId);
+    this.#fetched = isChecked || isLive ? 0 : this.#fetched + 1;
+    if (!isChecked) agreed(await this.#validate({ block, blockId }, "checkDecided"));
     const save = (): Promise<void> =>
       blockStore.saveBlock({ block, blockId, parts, seenCommit: commit });
     const { replayAfterBlocks, deferredTxsMax } = driverLimits;

@@ -3,18 +3,24 @@
  * by its ports alone; `node/commands` and the simulator make them and hand them in.
  */
 import type { Application } from "@pyralog/chain/abci";
-import { Tendermint, type TendermintOptions } from "@pyralog/chain/consensus";
+import {
+  engineOf,
+  type ChosenEngine,
+  type Engine,
+  type EngineContext,
+  type TendermintOptions,
+} from "@pyralog/chain/consensus";
 import type { Crypto } from "@pyralog/chain/crypto";
-import { Gossip } from "@pyralog/chain/gossip";
 import type { MempoolLimits } from "@pyralog/chain/mempool";
 import { nextHeight } from "@pyralog/chain/replica";
 import { BlockSync } from "@pyralog/chain/sync";
-import { validatorAddress, type GenesisDocument, type PublicKey } from "@pyralog/chain/types";
+import type { GenesisDocument, PublicKey } from "@pyralog/chain/types";
 import type {
   Clock,
   Disk,
   Log,
   Metrics,
+  Miner,
   PeerId,
   ProofChecker,
   Table,
@@ -25,14 +31,14 @@ import type {
 import type { BlockStore, EventIndex, StateStore, Wal } from "#validator/stores";
 import { Signer, type SharedRecord, type SignHold, type SignStore } from "#validator/signer";
 import type { BlockExecutor } from "./block-executor.ts";
-import { ConsensusDriver, type ConsensusListener, type Followed } from "./consensus-driver.ts";
+import type { Consensus, ConsensusParts } from "./engines/consensus.ts";
+import { engineContextOf } from "./engines/engine-context.ts";
+import { EngineDriver } from "./engines/engine-driver.ts";
+import { TendermintConsensus } from "./engines/tendermint-consensus.ts";
 import type { EvidenceDriver } from "./evidence-driver.ts";
 import { EvidenceRelayDriver } from "./evidence-relay-driver.ts";
 import type { NodeEvents } from "./events.ts";
-import { GossipDriver } from "./gossip-driver.ts";
 import type { MempoolDriver } from "./mempool-driver.ts";
-import { OwnVotes } from "./own-votes.ts";
-import { Proposer } from "./proposer.ts";
 import { SyncDriver } from "./sync-driver.ts";
 import type { WriteBehind } from "./write-behind.ts";
 
@@ -51,6 +57,8 @@ export interface NodePorts {
   readonly metrics: Metrics;
   /** Without one, no transaction with a proof is let in. */
   readonly proofs?: ProofChecker | undefined;
+  /** For engines that mine. */
+  readonly miner?: Miner | undefined;
 }
 
 export interface NodeOptions {
@@ -64,6 +72,8 @@ export interface NodeOptions {
   readonly sharedRecord?: SharedRecord | undefined;
   /** For a simulated equivocator: it signs on although another machine uses its key. */
   readonly ignoresOwnVotes?: boolean;
+  /** For a simulated Byzantine node: what runs in place of an engine with certificates. */
+  readonly wrapEngine?: ((engine: Engine, context: EngineContext) => Engine) | undefined;
   readonly timeouts: NonNullable<TendermintOptions["timeouts"]>;
   readonly mempool: Partial<MempoolLimits>;
   /** Blocks kept below the newest; zero keeps all. */
@@ -93,6 +103,8 @@ interface Opened {
   readonly executor: BlockExecutor;
 }
 
+const syncGraceMs = 100;
+
 export class Node {
   readonly events: NodeEvents;
   readonly blockStore: BlockStore;
@@ -101,13 +113,12 @@ export class Node {
   readonly executor: BlockExecutor;
   readonly evidence: EvidenceDriver;
   readonly mempool: MempoolDriver;
-  readonly consensus: ConsensusDriver;
-  readonly gossip: GossipDriver;
+  readonly engine: ChosenEngine;
+  readonly consensus: Consensus;
   readonly sync: SyncDriver;
   readonly evidenceRelay: EvidenceRelayDriver;
   readonly signer: Signer;
   readonly publicKey: PublicKey;
-  readonly #ownVotes: OwnVotes | undefined;
   readonly #ports: NodePorts;
   readonly #stores: Stores;
 
@@ -122,47 +133,30 @@ export class Node {
     this.evidence = evidence;
     this.mempool = mempool;
     const { crypto, secretKey, genesis, failed } = options;
-    const { chainId } = genesis;
     this.publicKey = { type: "ed25519", bytes: crypto.ed25519PublicKey(secretKey) };
-    const address = validatorAddress(this.publicKey);
-    const { application } = options;
+    this.engine = engineOf(genesis);
     const world = { ...options.ports, failed, drop: dropper(options.ports) };
-    const { publicKey } = this;
-    const signer = createSigner({ options, stores }, () => this.consensus.tookOver());
-    const watched = { signer, publicKey, chainId, crypto };
-    this.signer = signer;
-    this.#ownVotes = options.ignoresOwnVotes === true ? undefined : new OwnVotes(watched);
-    this.consensus = new ConsensusDriver({
-      ...world,
-      engine: new Tendermint({ chainId, crypto, self: address, timeouts: options.timeouts }),
-      wal: stores.wal,
-      signer,
-      proposer: new Proposer({ ...world, application, executor, mempool, evidence, address }),
-      executor,
-      listener: this.#listener(),
+    this.signer = createSigner({ options, stores }, () => {
+      if (this.consensus instanceof TendermintConsensus) this.consensus.tookOver();
     });
-    this.gossip = new GossipDriver({
-      ...world,
-      gossip: new Gossip({ state: () => this.consensus.roundState }),
-      deliver: (input) => this.consensus.receive(input),
-    });
+    this.consensus = this.#createConsensus(options);
+    // Only Tendermint's gossip brings the newest block to those who did not vote on it.
+    const limits = this.engine.create === undefined ? {} : { graceMs: syncGraceMs };
     this.sync = new SyncDriver({
       ...world,
-      sync: new BlockSync(),
+      sync: new BlockSync({ limits }),
       blockStore: this.blockStore,
-      candidate: ({ peer, block, commit }) =>
-        this.consensus.receive({ kind: "commit-received", from: peer, block, commit }),
+      candidate: (synced) => this.consensus.offer(synced),
     });
     this.evidenceRelay = new EvidenceRelayDriver({
       ...world,
       evidence,
-      heightOf: (peer) => this.gossip.heightOf(peer),
+      heightOf: (peer) => this.consensus.heightOf(peer),
     });
   }
 
   /** Goes on where the disk stands, then meets the peers. */
   async start(): Promise<void> {
-    await this.#ownVotes?.recall(this.blockStore, this.executor.lastSeenCommit);
     await this.consensus.start();
     await this.#ports.wire.start(this.#handler());
   }
@@ -170,7 +164,6 @@ export class Node {
   /** Ends what is under way and closes the logs; the ports stay open. */
   async stop(): Promise<void> {
     await this.#ports.wire.stop();
-    this.gossip.stop();
     await this.mempool.stop();
     await this.sync.stop();
     await this.evidenceRelay.stop();
@@ -180,49 +173,38 @@ export class Node {
     await this.#stores.signStore.close();
   }
 
-  #listener(): ConsensusListener {
-    return {
+  #createConsensus(options: NodeOptions): Consensus {
+    const { ports, genesis, ignoresOwnVotes = false, wrapEngine = (engine) => engine } = options;
+    const { executor, mempool, publicKey, blockStore, signer, evidence, events } = this;
+    const shared: Pick<ConsensusParts, "heightStarted" | "syncRefused" | "drop"> = {
       heightStarted: (height) => {
-        this.sync.step({ kind: "height-started", height, base: this.blockStore.base });
+        this.sync.step({ kind: "height-started", height, base: blockStore.base });
       },
-      followed: (effect) => {
-        this.#ownVotes?.followed(effect);
-        this.gossip.step(effect);
-        this.#publish(effect);
+      syncRefused: (peer) => {
+        this.sync.step({ kind: "refused", height: nextHeight(executor.state), peer });
       },
-      timedOut: (timeout) => this.events.publish(timeout),
-      equivocated: (pair) => {
-        this.evidence.report(pair);
-        this.events.publish({ kind: "equivocation", ...pair });
-      },
-      punish: (peer, reason) => {
-        if (reason === "COMMIT_INVALID") {
-          this.sync.step({ kind: "refused", height: nextHeight(this.executor.state), peer });
-        }
-        dropper(this.#ports)(peer, reason);
-      },
+      drop: dropper(ports),
     };
-  }
-
-  #publish(effect: Followed): void {
-    const state = this.consensus.roundState;
-    if (effect.kind === "step-changed" && state !== undefined) {
-      this.events.publish({ kind: "step", state });
+    const { wal } = this.#stores;
+    const parts = { ...options, ...ports, ...shared, executor, mempool, publicKey, wal };
+    if (this.engine.create === undefined) {
+      const own = { blockStore, signer, evidence, events, ignoresOwnVotes };
+      return new TendermintConsensus({ ...parts, ...own, chainId: genesis.chainId });
     }
-    if (effect.kind === "gained" && effect.gain.kind !== "part") this.events.publish(effect.gain);
+    const context = engineContextOf(this.engine, parts);
+    return new EngineDriver({ ...parts, engine: wrapEngine(this.engine.create(context), context) });
   }
 
   #handler(): WireHandler {
     const byChannel = {
-      consensus: this.gossip,
+      consensus: this.consensus,
       transactions: this.mempool,
       sync: this.sync,
       evidence: this.evidenceRelay,
     };
-    const drivers = [this.mempool, this.sync, this.gossip, this.evidenceRelay];
+    const drivers = [this.mempool, this.sync, this.consensus, this.evidenceRelay];
     return {
       connected: (peer) => {
-        this.consensus.peerConnected(peer);
         for (const driver of drivers) driver.step({ kind: "peer-connected", peer });
       },
       disconnected: (peer) => {

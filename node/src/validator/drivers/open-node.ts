@@ -1,5 +1,6 @@
 /** Opens a node's stores, repairs what a crash left, and joins the node over them. */
 import { bytesFromText, concatBytes } from "@pyralog/chain/base";
+import { engineOf } from "@pyralog/chain/consensus";
 import { sha256 } from "@pyralog/chain/crypto";
 import { EvidencePool } from "@pyralog/chain/evidence";
 import { Mempool, type BlockLimits } from "@pyralog/chain/mempool";
@@ -52,7 +53,8 @@ export async function openNode(options: NodeOptions): Promise<Node> {
     drop: dropper(ports),
     failed: options.failed,
   });
-  const world = { ...ports, ...stores, application, crypto, evidence };
+  const isCertified = engineOf(genesis).create !== undefined;
+  const world = { ...ports, ...stores, application, crypto, evidence, isCertified };
   const committed = follower({ options, stores, events, mempool });
   const executor = await recover({ ...world, committed }, { genesis, saved });
   return new Node({ options, stores, events, mempool, evidence, executor });

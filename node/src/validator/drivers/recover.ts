@@ -163,7 +163,7 @@ async function replayFacts(
 ): Promise<Pick<ChainState, "lastValidators" | "appHash">> {
   const { height } = block.header;
   const results = await stateStore.loadResults(height);
-  const first = block.lastCommit.signatures.length === 0;
+  const first = block.header.lastBlockId.kind === "nil";
   const before = createHeight(height - 1n);
   return {
     lastValidators: first ? undefined : await stateStore.loadValidators(before),

@@ -215,7 +215,9 @@ export class BlockStore {
   async loadCommit(height: Height): Promise<Commit | undefined> {
     if (height === this.#height) return undefined;
     const stored = await this.#load(height, numberKey("commit", height));
-    return stored === undefined ? undefined : decodeCommit(stored);
+    const commit = stored === undefined ? undefined : decodeCommit(stored);
+    // Under an engine with certificates, blocks carry the empty commit.
+    return commit?.height === 0n ? this.loadSeenCommit(height) : commit;
   }
 
   /** The commit by which this node saw the height decided. */

@@ -1,0 +1,188 @@
+/**
+ * What a consensus engine is to its driver (docs/internals/engines.md). It has no clock, disk or
+ * network: `step` takes one input and returns effects, which the driver carries out in order. The
+ * answers to those effects are the next inputs, before any message or timeout.
+ */
+import type {
+  Address,
+  Block,
+  BlockId,
+  BlockIdOrNil,
+  ConsensusParams,
+  Height,
+  PublicKey,
+  Time,
+  ValidatorSet,
+} from "#types";
+import type { PeerId } from "../tendermint/input.ts";
+import type { Timeouts } from "../tendermint/limits.ts";
+
+/** Tendermint has inputs and effects of its own, for votes, block parts and the sign record. */
+export interface Engine<Input = EngineInput, Effect = EngineEffect> {
+  step(input: Input): readonly Effect[];
+  status(): EngineStatus;
+}
+
+export interface EngineStatus {
+  /** Round, view or term. */
+  readonly view?: number;
+  readonly leader?: Address;
+  /** Mined blocks above the last final block, oldest first, each with its `txKey`s. */
+  readonly tentative?: readonly { readonly txKeys: readonly string[] }[];
+  /** Under proof of work: a block with this many confirmations is final. */
+  readonly confirmationsFinal?: number;
+}
+
+export interface EngineContext<Params = Readonly<Record<string, number>>> {
+  readonly chainId: string;
+  readonly genesisTime: Time;
+  /** From genesis, with defaults filled in and ranges checked. */
+  readonly params: Params;
+  /** This node's settings. `commitMs` is the pause between blocks. */
+  readonly timeouts: Timeouts;
+  /** Every node has a key. It is a validator while `chain.validators` contains it. */
+  readonly self: { readonly address: Address; readonly publicKey: PublicKey };
+  /** Differs between nodes and starts; for `createPrng`. Not secret. */
+  readonly seed: number;
+  /**
+   * Signs anything, bound to the chain and the engine. To never sign twice, `append` and `sync` a
+   * record before the `send`.
+   */
+  sign(message: Uint8Array): Uint8Array;
+  verify(signed: {
+    readonly publicKey: PublicKey;
+    readonly message: Uint8Array;
+    readonly signature: Uint8Array;
+  }): boolean;
+}
+
+/** The chain after its last final block. */
+export interface FinalChain {
+  /** The height to decide next. */
+  readonly height: Height;
+  readonly lastBlockId: BlockIdOrNil;
+  /** The genesis time before the first block. */
+  readonly lastBlockTime: Time;
+  /** Of the last block; undefined before the first. */
+  readonly lastCertificate: Uint8Array | undefined;
+  readonly appHash: Uint8Array;
+  /** Of `height`, and of the height after it. */
+  readonly validators: ValidatorSet;
+  readonly nextValidators: ValidatorSet;
+  readonly consensusParams: ConsensusParams;
+}
+
+export interface NamedBlock {
+  readonly block: Block;
+  readonly blockId: BlockId;
+}
+
+/** Find a nonce so that the hash of `header` and the nonce is at most `target`. */
+export interface MiningJob {
+  readonly header: Uint8Array;
+  readonly target: bigint;
+}
+
+/** `now` is the wall clock, which may jump; `monotonicMs` is for durations. */
+export type EngineInput = EngineInputBody & { readonly now: Time; readonly monotonicMs: number };
+
+export type EngineInputBody =
+  /** The first input. `records` is the engine's log since the last `compact`. */
+  | { readonly kind: "start"; readonly chain: FinalChain; readonly records: readonly Uint8Array[] }
+  /** Answers `decide`: the block is stored and executed. */
+  | ({ readonly kind: "applied"; readonly chain: FinalChain } & NamedBlock)
+  | { readonly kind: "peer-connected"; readonly peer: PeerId }
+  | { readonly kind: "peer-disconnected"; readonly peer: PeerId }
+  /** Unverified. Messages may be lost, repeated and reordered. */
+  | { readonly kind: "received"; readonly peer: PeerId; readonly bytes: Uint8Array }
+  | { readonly kind: "timeout"; readonly name: string }
+  /** Answers `build-block` and `derive-block`. */
+  | ({ readonly kind: "block-built" } & NamedBlock)
+  | ({ readonly kind: "block-checked"; readonly accepted: boolean } & NamedBlock)
+  | { readonly kind: "txs-reaped"; readonly txs: readonly Uint8Array[] }
+  | { readonly kind: "mined"; readonly job: MiningJob; readonly nonce: bigint }
+  /**
+   * From block sync, for `chain.height`; only `blockId` is known to be right. Answer with `decide`
+   * or `refuse-synced`. Without an answer it is offered again after a few seconds.
+   */
+  | ({
+      readonly kind: "synced";
+      readonly peer: PeerId;
+      readonly certificate: Uint8Array;
+    } & NamedBlock);
+
+export type EngineEffect =
+  /** At most `engineLimits.messageBytesMax`. Dropped if the peer is gone or its queue is full. */
+  | { readonly kind: "send"; readonly peers: readonly PeerId[]; readonly bytes: Uint8Array }
+  /** To every connected peer. Nobody relays it unless the engine does. */
+  | { readonly kind: "broadcast"; readonly bytes: Uint8Array; readonly except?: PeerId }
+  | { readonly kind: "append"; readonly record: Uint8Array }
+  /** What was appended is durable before the next effect begins. */
+  | { readonly kind: "sync" }
+  /** Replaces the whole log, atomically and durably. */
+  | { readonly kind: "compact"; readonly records: readonly Uint8Array[] }
+  /** Replaces the timer of this name. A replaced or cancelled timer never fires. */
+  | { readonly kind: "set-timer"; readonly name: string; readonly afterMs: number }
+  | { readonly kind: "cancel-timer"; readonly name: string }
+  /** The block of `chain.height` from the mempool, proposed by this node at the current time. */
+  | { readonly kind: "build-block" }
+  /**
+   * Whether the block can follow the last final one and the application accepts it. Its time must
+   * be later than the last block's; its proposer and how far its time is ahead are not checked.
+   */
+  | ({ readonly kind: "check-block" } & NamedBlock)
+  /** Transactions from the mempool, not executed, except those with these `txKey`s. */
+  | { readonly kind: "reap-txs"; readonly bytesMax: number; readonly except: ReadonlySet<string> }
+  /**
+   * The block of `chain.height` with those of `txs` that are valid there, in order: the same on
+   * every node. Its time is `time`, or 1 ms after the last block's if that is later.
+   */
+  | {
+      readonly kind: "derive-block";
+      readonly txs: readonly Uint8Array[];
+      readonly time: Time;
+      readonly proposer: Address;
+    }
+  /** Offers the transactions of orphaned blocks to the mempool. */
+  | { readonly kind: "return-txs"; readonly txs: readonly Uint8Array[] }
+  /** Replaces the current job; undefined stops mining. */
+  | { readonly kind: "mine"; readonly job: MiningJob | undefined }
+  /**
+   * The block of `chain.height` is final; at most one per step. The certificate, which is not
+   * empty, is stored with it and comes back in other nodes' `synced`.
+   */
+  | ({ readonly kind: "decide"; readonly certificate: Uint8Array } & NamedBlock)
+  | { readonly kind: "refuse-synced"; readonly peer: PeerId }
+  /** Only for what no correct peer sends. */
+  | { readonly kind: "punish"; readonly peer: PeerId; readonly reason: string }
+  /** Stops the node with this error. */
+  | { readonly kind: "halt"; readonly error: Error }
+  | {
+      readonly kind: "log";
+      readonly level: "debug" | "info" | "warn" | "error";
+      readonly message: string;
+      readonly facts?: Readonly<Record<string, string | number | bigint | boolean>>;
+    };
+
+export const engineLimits = Object.freeze({
+  /** What the transport's consensus channel carries. */
+  messageBytesMax: 1280 * 1024,
+  /** Of a block's transactions, so that a block and its proof fit into one message. */
+  txBytesMax: 1088 * 1024,
+});
+
+/** An integer in genesis, under `consensus_engine.params`. */
+export interface EngineParameter {
+  readonly default: number;
+  /** What a local network writes instead of the default. */
+  readonly local?: number;
+  readonly min: number;
+  readonly max: number;
+  readonly meaning: string;
+}
+
+/** An engine's line in the registry. */
+export interface EngineDefinition<Name extends string = string> {
+  readonly parameters: Readonly<Record<Name, EngineParameter>>;
+  create(context: EngineContext<Readonly<Record<Name, number>>>): Engine;
+}
