@@ -46,7 +46,7 @@ export const rollupSentences: readonly Sentence[] = [
   sentence(
     wires.openRollupWire,
     ({ batchSize, proofSystem }) =>
-      `opens a new rollup with batches of ${batchSize === 0 ? "the default number of" : batchSize} ` +
+      `opens a new rollup with batches of ${batchSize === 0 ? "the default 128" : batchSize} ` +
       `operations${systems.get(proofSystem) ?? ", and an unknown proof system"}`,
   ),
   sentence(
