@@ -14,7 +14,7 @@ import {
   type RaftErrorCode,
   type RawNode,
 } from "#cluster/raft";
-import { raftError } from "../../../src/cluster/raft/raft-error.ts";
+import { raftError } from "../../../../chain/src/raft/raft-error.ts";
 import { aCluster, aDisk, aNode } from "./a-cluster.ts";
 
 const refuses = (code: RaftErrorCode, work: () => void): void => {

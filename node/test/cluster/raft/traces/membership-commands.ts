@@ -1,6 +1,6 @@
 import { describeMembership, describeProgress, RaftError } from "#cluster/raft";
-import { changeSimply, enterJoint, leaveJoint } from "../../../../src/cluster/raft/membership.ts";
-import { Tracker } from "../../../../src/cluster/raft/tracker.ts";
+import { changeSimply, enterJoint, leaveJoint } from "../../../../../chain/src/raft/membership.ts";
+import { Tracker } from "../../../../../chain/src/raft/tracker.ts";
 import { changesFrom } from "./commands.ts";
 import type { Case } from "./data-driven.ts";
 

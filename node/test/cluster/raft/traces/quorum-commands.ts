@@ -6,7 +6,7 @@ import {
   votersOf,
   type AckedIndex,
   type JointConfig,
-} from "../../../../src/cluster/raft/quorum.ts";
+} from "../../../../../chain/src/raft/quorum.ts";
 import type { Case } from "./data-driven.ts";
 
 const results = { pending: "VotePending", lost: "VoteLost", won: "VoteWon" } as const;

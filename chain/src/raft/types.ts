@@ -2,7 +2,7 @@
  * The values that Raft passes around. They have raftpb's fields and numbers, so that what is kept
  * in memory is written to the log and to the wire as it is.
  */
-import { emptyBytes } from "@pyralog/chain/base";
+import { emptyBytes } from "#base";
 import type {
   MessageValue,
   raftConfChangeV2Wire,
@@ -12,7 +12,7 @@ import type {
   raftHardStateWire,
   raftMessageWire,
   raftSnapshotWire,
-} from "@pyralog/chain/codec";
+} from "#codec";
 
 export type Entry = MessageValue<typeof raftEntryWire>;
 /** An entry's place in the log. Two logs that both have it are the same up to it. */

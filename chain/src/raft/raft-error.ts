@@ -1,4 +1,4 @@
-import { ChainError } from "@pyralog/chain/base";
+import { ChainError } from "#base";
 
 /**
  * What Raft refuses, and what its storage cannot give.

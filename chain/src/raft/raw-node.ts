@@ -1,5 +1,5 @@
-import { assert } from "@pyralog/chain/base";
-import { raftConfChangeV2Wire, raftConfChangeWire } from "@pyralog/chain/codec";
+import { assert } from "#base";
+import { raftConfChangeV2Wire, raftConfChangeWire } from "#codec";
 import { assertValid, type Config } from "./config.ts";
 import { entriesBytes } from "./entry-size.ts";
 import { logTexts } from "./log-texts.ts";

@@ -1,5 +1,5 @@
 /** How a node stands for election and how it votes (Raft §5.2; pre-votes: dissertation, 9.6). */
-import { bytesFromText, equalBytes } from "@pyralog/chain/base";
+import { bytesFromText, equalBytes } from "#base";
 import { logTexts } from "./log-texts.ts";
 import { votersOf, type VoteResult } from "./quorum.ts";
 import type { Raft } from "./raft.ts";

@@ -1,5 +1,5 @@
 /** What a leader sends to bring the others up to date, and when it holds back. */
-import { assert } from "@pyralog/chain/base";
+import { assert } from "#base";
 import { payloadBytes } from "./entry-size.ts";
 import { logTexts } from "./log-texts.ts";
 import type { Progress } from "./progress.ts";

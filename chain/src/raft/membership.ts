@@ -3,7 +3,7 @@
  * through a joint configuration, in which the old and the new majority must both agree
  * (Raft dissertation, chapter 4).
  */
-import { assert } from "@pyralog/chain/base";
+import { assert } from "#base";
 import { sorted, type JointConfig, type MajorityConfig } from "./quorum.ts";
 import { raftError } from "./raft-error.ts";
 import {

@@ -1,4 +1,4 @@
-import { latin1FromBytes } from "@pyralog/chain/base";
+import { latin1FromBytes } from "#base";
 import { jointCommitted, type JointConfig } from "./quorum.ts";
 import type { Message } from "./types.ts";
 

@@ -1,4 +1,4 @@
-import { assert, defined } from "@pyralog/chain/base";
+import { assert, defined } from "#base";
 import type { Config } from "./config.ts";
 import { payloadBytes } from "./entry-size.ts";
 import { logTexts } from "./log-texts.ts";

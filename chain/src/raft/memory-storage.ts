@@ -1,4 +1,4 @@
-import { assert, emptyBytes } from "@pyralog/chain/base";
+import { assert, emptyBytes } from "#base";
 import { limitEntries } from "./entry-size.ts";
 import { raftError } from "./raft-error.ts";
 import type { LogStorage } from "./storage.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@pyralog/chain/base";
+import { assert } from "#base";
 import { entriesBytes, limitEntries } from "./entry-size.ts";
 import { logTexts } from "./log-texts.ts";
 import type { Logger } from "./logger.ts";

@@ -1,4 +1,4 @@
-import { assert } from "@pyralog/chain/base";
+import { assert } from "#base";
 import { logTexts } from "./log-texts.ts";
 import type { Logger } from "./logger.ts";
 import type { Entry, EntryId, Snapshot } from "./types.ts";

@@ -1,5 +1,5 @@
-import { assert } from "@pyralog/chain/base";
-import { CodecError, raftConfChangeV2Wire, raftConfChangeWire } from "@pyralog/chain/codec";
+import { assert } from "#base";
+import { CodecError, raftConfChangeV2Wire, raftConfChangeWire } from "#codec";
 import { logTexts } from "./log-texts.ts";
 import { asConfChangeV2 } from "./membership.ts";
 import type { Progress } from "./progress.ts";

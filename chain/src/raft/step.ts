@@ -1,5 +1,5 @@
 /** What every message meets first: the rules of terms (Raft §5.1), then those of the role. */
-import { assert } from "@pyralog/chain/base";
+import { assert } from "#base";
 import { stepCandidate } from "./candidate.ts";
 import { answerVote, isInLease, startElection } from "./election.ts";
 import { entriesBytes, payloadBytes } from "./entry-size.ts";

@@ -1,10 +1,5 @@
 /** The bytes of the log's files and of the wire between members: raftpb's. */
-import {
-  raftConfChangeV2Wire,
-  raftConfChangeWire,
-  raftEntryWire,
-  raftMessageWire,
-} from "@pyralog/chain/codec";
+import { raftConfChangeV2Wire, raftConfChangeWire, raftEntryWire, raftMessageWire } from "#codec";
 import type { ConfChange, ConfChangeV2, Entry, Message } from "./types.ts";
 
 export const encodeEntry = (entry: Entry): Uint8Array => raftEntryWire.encode(entry);

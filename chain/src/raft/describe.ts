@@ -2,8 +2,8 @@
  * Raft's values in the text form that etcd's tools and traces use. Nothing here is called unless
  * somebody reads it.
  */
-import { textFromBytes } from "@pyralog/chain/base";
-import { raftConfChangeV2Wire, raftConfChangeWire } from "@pyralog/chain/codec";
+import { textFromBytes } from "#base";
+import { raftConfChangeV2Wire, raftConfChangeWire } from "#codec";
 import type { Membership } from "./membership.ts";
 import type { Progress } from "./progress.ts";
 import { sorted, type MajorityConfig } from "./quorum.ts";
