@@ -19,7 +19,9 @@ import {
   defineShield,
   defineStake,
   defineStorage,
+  defineTimelock,
   defineValidator,
+  defineVdf,
   run,
   textOf,
 } from "#cli";
@@ -83,6 +85,8 @@ defineActors(program.command("actors").description("durable objects with mailbox
 defineStorage(
   program.command("storage").description("backups that are paid while they are proved"),
 );
+defineTimelock(program.command("timelock").description("files that take time to open"));
+defineVdf(program.command("vdf").description("a verifiable delay function"));
 defineConfig(program.command("config").description("the wallet's settings"));
 program
   .command("status")

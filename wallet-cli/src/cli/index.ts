@@ -12,3 +12,4 @@ export { defineReplica } from "./replica.ts";
 export { definePrivate } from "./private.ts";
 export { defineStorage } from "./storage.ts";
 export { defineActors } from "./actors.ts";
+export { defineTimelock, defineVdf } from "./delay.ts";

@@ -104,3 +104,4 @@ export {
   showDeals,
 } from "./storage/verbs.ts";
 export { callActor, listDeadLetters, runActors, sendToActor, showActor } from "./actors/verbs.ts";
+export { evaluateVdf, openFile, sealFile, verifyVdf } from "./delay/verbs.ts";

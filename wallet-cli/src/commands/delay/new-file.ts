@@ -1,0 +1,33 @@
+/** Output files appear whole or not at all, and replace nothing. */
+import { accessSync, constants, existsSync } from "node:fs";
+import { open, rename, rm, writeFile } from "node:fs/promises";
+import { dirname } from "node:path";
+import { usage } from "../command-error.ts";
+
+/** Before long work. @throws CommandError `USAGE` */
+export function assertFree(path: string): void {
+  if (existsSync(path)) throw usage(`${path} exists; remove it, or name another with --output`);
+  try {
+    accessSync(dirname(path), constants.W_OK);
+  } catch {
+    throw usage(`${dirname(path)} cannot be written; name another place with --output`);
+  }
+}
+
+export async function writeWhole(
+  path: string,
+  pieces: AsyncIterable<Uint8Array> | Iterable<Uint8Array>,
+): Promise<void> {
+  const draft = `${path}.${process.pid}.partial`;
+  try {
+    const file = await open(draft, "w", 0o600);
+    await writeFile(file, pieces)
+      .then(() => file.sync())
+      .finally(() => file.close());
+    await rename(draft, path);
+  } catch (error) {
+    await rm(draft, { force: true });
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    throw usage(`${path} cannot be written: ${error.message}`);
+  }
+}
