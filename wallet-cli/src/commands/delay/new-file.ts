@@ -1,6 +1,6 @@
 /** Output files appear whole or not at all, and replace nothing. */
 import { accessSync, constants, existsSync } from "node:fs";
-import { open, rename, rm, writeFile } from "node:fs/promises";
+import { rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
 import { usage } from "../command-error.ts";
 
@@ -20,10 +20,7 @@ export async function writeWhole(
 ): Promise<void> {
   const draft = `${path}.${process.pid}.partial`;
   try {
-    const file = await open(draft, "w", 0o600);
-    await writeFile(file, pieces)
-      .then(() => file.sync())
-      .finally(() => file.close());
+    await writeFile(draft, pieces, { mode: 0o600, flush: true });
     await rename(draft, path);
   } catch (error) {
     await rm(draft, { force: true });
