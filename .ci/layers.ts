@@ -54,7 +54,7 @@ export const layers: readonly (readonly string[])[] = [
     "node/federation/replication",
     "node/federation/sign-group",
   ],
-  ["node/api/http2"],
+  ["node/api/http2", "node/sql"],
   ["node/federation/storage"],
   ["node/api/http", "node/api/grpc"],
   ["node/api/abci", "node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],

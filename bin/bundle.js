@@ -21,7 +21,7 @@ import { bundleName, isInUse, programs } from "./bundled.js";
 const root = fileURLToPath(new URL("../", import.meta.url));
 /** Native add-ons, and packages that start their own files as workers. */
 const external =
-  /^(?:@chainsafe\/blst|@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
+  /^(?:@chainsafe\/blst|@duckdb\/node-api|@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
 /** A file named by its place beside the module, or the module's own address. */
 const ownAddress = /new URL\("(?<beside>[^"]+\.ts)", import\.meta\.url\)|import\.meta\.url/g;
 /** Besides those in use, so that going back and forth between branches builds nothing. */

@@ -32,6 +32,7 @@ export const programs = [
   "node/src/runtime/sequencer/thread.ts",
   "node/src/io/check-proofs.ts",
   "node/src/main.ts",
+  "node/src/sql/child/main.ts",
   "testnet/src/failpoints/cluster-thread.ts",
   "testnet/src/failpoints/main.ts",
   "testnet/src/main.ts",

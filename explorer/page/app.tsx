@@ -36,6 +36,7 @@ const pages = new Map<string, Page>([
   ],
   ["rollup", { name: "Rollup and pool", needs: "chain", load: () => import("./views/rollup.tsx") }],
   ["data", { name: "Data", needs: "node", load: () => import("./data/view.tsx") }],
+  ["sql", { name: "SQL", needs: "node", load: () => import("./data/sql.tsx") }],
   [
     "verification",
     { name: "Verification", needs: "chain", load: () => import("./views/verification.tsx") },

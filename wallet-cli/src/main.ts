@@ -17,6 +17,7 @@ import {
   defineProver,
   defineRollup,
   defineShield,
+  defineSql,
   defineStake,
   defineStorage,
   defineTimelock,
@@ -80,6 +81,7 @@ defineRollup(program.command("rollup").description("batched payments in the zk-S
 definePrivate(program.command("private").description("private contracts"));
 defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
+defineSql(program.command("sql").description("query the records of a cluster with SQL"));
 defineReplica(program.command("replica").description("replication between clusters"));
 defineActors(program.command("actors").description("durable objects with mailboxes and timers"));
 defineStorage(

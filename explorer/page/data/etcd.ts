@@ -16,6 +16,13 @@ export interface Change {
   readonly kv: Entry;
 }
 
+export interface SqlAnswer {
+  readonly columns: readonly { readonly name: string; readonly type: string }[];
+  /** Each is a JSON array. */
+  readonly rows?: readonly string[];
+  readonly revisions?: readonly { readonly shard: string; readonly revision: string }[];
+}
+
 export const pageSize = 25;
 /** The token is kept in memory only, and the password not at all. */
 export const session = signal<{ readonly user: string; readonly token: string } | undefined>(
@@ -29,7 +36,9 @@ function asVisitor(body: unknown): RequestInit {
 
 async function ask<Value>(route: string, body: unknown): Promise<Value> {
   try {
-    return await fetchJson<Value>(`api/data/${route}`, asVisitor(body));
+    // The node ends a query at its own deadline.
+    const patience = route === "sql/query" ? { signal: null } : {};
+    return await fetchJson<Value>(`api/data/${route}`, { ...asVisitor(body), ...patience });
   } catch (error) {
     if (!(error instanceof HttpError)) throw error;
     if (
@@ -50,6 +59,10 @@ export async function signIn(user: string, password: string): Promise<void> {
 export function signOut(): void {
   session.value = undefined;
   needsSignIn.value = true;
+}
+
+export function query(text: string, revisions: SqlAnswer["revisions"]): Promise<SqlAnswer> {
+  return ask("sql/query", { query: text, revisions });
 }
 
 export function encode(text: string): string {

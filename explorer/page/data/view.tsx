@@ -40,7 +40,7 @@ export function View({ argument }: { argument: string }): VNode {
   );
 }
 
-function SignIn(): VNode {
+export function SignIn(): VNode {
   const task = useTask();
   return (
     <div class="pair">

@@ -7,6 +7,7 @@ import type { ChainConfig } from "./chain/chain-settings.ts";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { FederationConfig, Mode } from "./federation-settings.ts";
 import type { ExplorerConfig } from "./explorer-settings.ts";
+import type { SqlConfig } from "./listeners/sql-settings.ts";
 import type { CosmosConfig } from "./listeners/cosmos-settings.ts";
 import type { HomePaths } from "./home.ts";
 import type { SnapshotsConfig, StateSyncConfig } from "./state-sync-settings.ts";
@@ -25,6 +26,7 @@ export interface Config {
   readonly consensus: ConsensusConfig;
   readonly cluster: ClusterConfig;
   readonly federation: FederationConfig;
+  readonly sql: SqlConfig;
   readonly rollup: RollupConfig;
   readonly instrumentation: InstrumentationConfig;
   readonly app: AppConfig;

@@ -7,6 +7,7 @@ import type { Config } from "./config.ts";
 import { cosmos, cosmosAbout } from "./listeners/cosmos-settings.ts";
 import { ethereum } from "./listeners/ethereum-settings.ts";
 import { explorer } from "./explorer-settings.ts";
+import { sql } from "./listeners/sql-settings.ts";
 import { federation, modeSetting } from "./federation-settings.ts";
 import { keyPasswordSetting } from "./key-encryption.ts";
 import { originSettings } from "./listeners/origin-settings.ts";
@@ -52,6 +53,7 @@ export function readSettings(read: ReadSetting): Values {
     // After the cluster: scripts of earlier versions replace the first `engine` in the file.
     chain: chain(read),
     federation: federation(read),
+    sql: sql(read),
     rollup: rollup(read),
     instrumentation: instrumentation(read),
     app: app(read),
@@ -86,6 +88,7 @@ export const sectionAbout: Readonly<Record<string, string>> = {
   consensus: "Consensus timeouts. All validators should use the same values.",
   cluster: "The cluster's key-value store and its etcd API.",
   federation: "Discovery of other clusters, and replication between them.",
+  sql: "Read-only SQL over the cluster's records, on the data port.",
   rollup: "The rollup's sequencer.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",
   state: "Retention of historical state.",

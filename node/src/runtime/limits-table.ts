@@ -35,6 +35,7 @@ import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
+import { sqlLimits } from "#sql";
 import { storageLimits } from "#storage";
 
 /** What an operator's settings change of the defaults. */
@@ -82,6 +83,7 @@ const defaults = {
   "node/cluster/external-etcd": externalEtcdLimits,
   "node/api/ethereum": ethereumLimits,
   "node/api/explorer": explorerLimits,
+  "node/sql": sqlLimits,
 };
 
 export type Limits = typeof defaults;

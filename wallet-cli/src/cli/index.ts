@@ -13,3 +13,4 @@ export { definePrivate } from "./private.ts";
 export { defineStorage } from "./storage.ts";
 export { defineActors } from "./actors.ts";
 export { defineTimelock, defineVdf } from "./delay.ts";
+export { defineSql } from "./sql.ts";

@@ -59,3 +59,4 @@ export { bulkMethods } from "./bulk-methods.ts";
 export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";
 export { NearestNode } from "./nearest-node.ts";
 export { discoveryMethods, replicaMethods } from "./replica-methods.ts";
+export { querySql } from "./query-sql.ts";

@@ -59,7 +59,7 @@ export class NearestNode {
       const chosen = await this.#current(failed);
       chosen.calls++;
       try {
-        return await chosen.node.call({ ...method, answerMsMax: this.#options.timeoutMs }, request);
+        return await chosen.node.call({ answerMsMax: this.#options.timeoutMs, ...method }, request);
       } catch (error) {
         if (!isOutage(error)) throw error;
         this.#retire(chosen);

@@ -105,3 +105,4 @@ export {
 } from "./storage/verbs.ts";
 export { callActor, listDeadLetters, runActors, sendToActor, showActor } from "./actors/verbs.ts";
 export { evaluateVdf, openFile, sealFile, verifyVdf } from "./delay/verbs.ts";
+export { runSql } from "./sql/verbs.ts";

@@ -9,6 +9,7 @@ import type { Client, ConnectOptions } from "./types.ts";
 export type { Account };
 export { acrossTypes } from "./across.ts";
 export { connectData, type DataClient, type DataOptions } from "./data.ts";
+export type { SqlOptions, SqlResult } from "./sql.ts";
 export type * from "./types.ts";
 
 /** @param url a node's RPC, such as `http://127.0.0.1:26657` */

@@ -2,6 +2,7 @@
 import { bytesFromText, ChainError, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { dataMethods, NearestNode, replicaMethods } from "#client";
+import { sqlAt, type SqlOptions, type SqlResult } from "./sql.ts";
 
 export interface DataOptions {
   /** Data ports of clusters that share the keys: `HOST:PORT`, or `https://HOST:PORT`. */
@@ -28,6 +29,8 @@ export interface DataClient {
   increment(key: Key, delta?: bigint): Promise<bigint>;
   addToSet(key: Key, elements: readonly string[]): Promise<void>;
   removeFromSet(key: Key, elements: readonly string[]): Promise<void>;
+  /** One SELECT, in which `records('/orders/')` is the table of a prefix. */
+  sql(query: string, options?: SqlOptions): Promise<SqlResult>;
   close(): void;
 }
 
@@ -76,6 +79,7 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     },
     addToSet: async (key, add) => changeSet(key, { add: elementsIn(add) }),
     removeFromSet: async (key, remove) => changeSet(key, { remove: elementsIn(remove) }),
+    sql: (query, at) => sqlAt(nearest, { ...at, query }),
     close: () => nearest.close(),
   };
 }

@@ -45,6 +45,12 @@ export class Output {
     if (text !== "") this.#streams.out.write(`${text}\n`);
   }
 
+  /** The answer as a file's contents: exact, unless a terminal would act on it. */
+  data(text: string): void {
+    const { out } = this.#streams;
+    out.write("isTTY" in out && out.isTTY === true ? harmless(text) : text);
+  }
+
   /** What went wrong and what to do; it is the answer if there was none. */
   fail(failure: { readonly code: string; readonly message: string }): void {
     this.say(`pyralog: ${plain(failure.message)}`);

@@ -15,4 +15,5 @@ export * from "./lease.ts";
 export * from "./maintenance.ts";
 export * from "./partitions.ts";
 export * from "./replication.ts";
+export * from "./sql.ts";
 export * from "./watch.ts";

@@ -2,6 +2,7 @@
 import type { AddressInfo } from "node:net";
 import { ClusterError } from "#cluster/mvcc";
 import type { ClusterBackend } from "#cluster/machine";
+import type { SqlConfig } from "#config";
 import type { Replicator } from "#federation/replication";
 import type { Log } from "#ports";
 import { ClusterHandler } from "./cluster-handler.ts";
@@ -28,6 +29,7 @@ import { memberMethods } from "./services/members.ts";
 import { partitionMethods } from "./services/partitions.ts";
 import { replicationMethods } from "./services/replication.ts";
 import { watchMethods } from "./services/watch.ts";
+import { sqlMethods } from "./sql/service.ts";
 
 export interface EtcdServerOptions {
   readonly backend: ClusterBackend;
@@ -40,6 +42,8 @@ export interface EtcdServerOptions {
   readonly tls?: TlsSettings;
   /** Names that HTTP requests may use for the server, besides `host`; `*` is any. */
   readonly hostNames?: readonly string[];
+  /** Without it, SQL is off. */
+  readonly sql?: SqlConfig;
   readonly log: Log;
 }
 
@@ -57,7 +61,7 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
   const door = new ClusterHandler({ backend, replicator, nowSecond });
   return new GrpcServer({
     ...listener,
-    methods: guarded(methodsOf(door, directory), door),
+    methods: guarded({ ...methodsOf(door, directory), ...sqlMethods(door, options) }, door),
     http: createGateway(door, { host: options.host, isTls: options.tls !== undefined, hostNames }),
     messageBytesMax: limits.messageBytesMax,
     statusOf: (error) => (error instanceof ClusterError ? error : statusOfLinkError(error)),
@@ -66,7 +70,8 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
 
 /** Every gRPC method of the data port, from which `proto/` is generated. */
 export function dataPortMethods(backend: ClusterBackend): Methods {
-  return methodsOf(new ClusterHandler({ backend, nowSecond }));
+  const handler = new ClusterHandler({ backend, nowSecond });
+  return { ...methodsOf(handler), ...sqlMethods(handler, { host: "" }) };
 }
 
 export function methodsOf(door: ClusterHandler, directory?: Promise<ClusterDirectory>): Methods {

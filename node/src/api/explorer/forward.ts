@@ -19,6 +19,8 @@ interface Forwarded {
   readonly body: Uint8Array;
   /** The visitor's own. */
   readonly authorization?: string | undefined;
+  /** Whether the visitor is on another machine, which a loopback upstream cannot see. */
+  readonly isRemote?: boolean;
 }
 
 export class Forwarder {
@@ -44,6 +46,7 @@ function ask(forwarded: Forwarded, response: ServerResponse): Promise<IncomingMe
   const headers = {
     "content-type": "application/json",
     ...(authorization === undefined ? {} : { authorization }),
+    ...(forwarded.isRemote === true ? { "grpc-metadata-remote-visitor": "true" } : {}),
   };
   const send = upstream.url.startsWith("https:") ? secure : plain;
   return new Promise((resolve, reject) => {

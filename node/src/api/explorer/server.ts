@@ -51,7 +51,7 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "tx_search",
   "validators",
 ]);
-const dataRoute = /^\/api\/data\/(?<route>kv\/(?:range|txn)|watch|auth\/authenticate)$/;
+const dataRoute = /^\/api\/data\/(?<route>kv\/(?:range|txn)|watch|sql\/query|auth\/authenticate)$/;
 
 export function createExplorerServer(parts: ExplorerParts): RpcServer {
   const handler = new Handler(parts);
@@ -151,7 +151,9 @@ class Handler {
     if (typeof upstream === "string") throw new Refusal(503, upstream);
     const body = await this.#read(request, limits.dataBytesMax);
     const { authorization } = request.headers;
-    return this.#toData.forward(response, { upstream, path: `/v3/${route}`, body, authorization });
+    const isRemote = !isLocal(request.headers, this.#parts.settings);
+    const forwarded = { upstream, path: `/v3/${route}`, body, authorization, isRemote };
+    return this.#toData.forward(response, forwarded);
   }
 
   async #rpc(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -14,6 +14,7 @@ import {
   type CountedRead,
 } from "./read-range.ts";
 import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
+import { Scan } from "./scan.ts";
 import { transact } from "./transaction.ts";
 import { noRow } from "./version-rows.ts";
 
@@ -78,6 +79,11 @@ export class SnapshotReads {
   /** A TxnResponse, for a transaction that writes nothing in either branch. */
   txn(request: etcd.TxnRequest, header: Header): Encoding {
     return this.#pinned(this.#txn(request, header), this.#keyspace.versions.compactRevision);
+  }
+
+  /** At a revision, or at present for zero. The caller must close it. @throws ClusterError */
+  scan(revision: bigint): Scan {
+    return new Scan(this.#keyspace.versions, { revision, isReplaced: () => this.#isClosed });
   }
 
   /** Encodes the reply when asked to. */

@@ -95,7 +95,15 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const self = await peerIdFromSecretKey(order.secretKey);
   const hostNames = hostNamesOf(config, self);
   const served = { backend: member, replicator, directory: federation.directory };
-  const server = createEtcdServer({ ...served, host, port, hostNames, ...tls, log });
+  const server = createEtcdServer({
+    ...served,
+    sql: order.sql,
+    host,
+    port,
+    hostNames,
+    ...tls,
+    log,
+  });
   await listenAt(config.listen, server);
   const clientUrls = clientUrlsOf(config, { self, host, port: server.address.port });
   member.announce({ name: order.moniker, clientUrls });

@@ -89,6 +89,7 @@ function orderOf(parts: Parts): ClusterOrder {
   const { config, genesis, nodeKey, etcd } = parts.setup;
   return {
     config: config.cluster,
+    sql: config.sql,
     etcd,
     federation: parts.federation,
     chainId: genesis?.chainId ?? "",

@@ -1,6 +1,6 @@
 /** What a node and the thread of its cluster say to each other. Everything is copied on the way. */
 import { ChainError, type Facts } from "@pyralog/chain/base";
-import type { ClusterConfig, EtcdAccess } from "#config";
+import type { ClusterConfig, EtcdAccess, SqlConfig } from "#config";
 import { EtcdError, type EtcdErrorCode } from "#cluster/external-etcd";
 import type { LinkConditions, LogOptions } from "#io";
 import { PortError, type Discovered, type PortErrorCode } from "#ports";
@@ -12,6 +12,7 @@ import type { ReadAnswer, ReadCall } from "../storage/cluster-reader.ts";
 
 export interface ClusterOrder {
   readonly config: ClusterConfig;
+  readonly sql: SqlConfig;
   /** Of an etcd elsewhere, if one keeps the data. */
   readonly etcd: EtcdAccess | undefined;
   readonly federation: FederationOrder;

@@ -39,8 +39,11 @@ function rowFrom({ key, value }: Pair): readonly string[] {
   const texts = [key, value].map(textIn).filter((text) => text !== undefined);
   const isText = texts.length === 2 && !texts.some((text) => fragile.test(text));
   const cells = isText ? texts : [key, value].map(base64FromBytes);
-  const escaped = cells.map((cell) => (reinterpreted.test(cell) ? `'${cell}` : cell));
-  return [...escaped, isText ? "" : "base64"];
+  return [...cells.map(asSpreadsheetText), isText ? "" : "base64"];
+}
+
+export function asSpreadsheetText(cell: string): string {
+  return reinterpreted.test(cell) ? `'${cell}` : cell;
 }
 
 /**

@@ -15,6 +15,7 @@ import { methodsOf, type EtcdServer, type EtcdServerOptions } from "../etcd-serv
 import { createGateway } from "../gateway/gateway.ts";
 import { etcdLimits } from "../limits.ts";
 import { statusOfLinkError } from "../services/discovery.ts";
+import { sqlRefused } from "../sql/service.ts";
 import { checksOf, type Check } from "./checks.ts";
 import { Upstream } from "./upstream.ts";
 
@@ -34,7 +35,9 @@ export function createProxyServer(options: ProxyServerOptions): EtcdServer {
   const upstream = new Upstream(member);
   const checks = checksOf({ member, replicator, upstream });
   const administered: Check = (_request, caller) => upstream.assertAdministrator(caller);
-  const methods: Record<string, Methods[string]> = {};
+  const methods: Record<string, Methods[string]> = {
+    ...sqlRefused("this cluster keeps its data in an external etcd, on which SQL does not run"),
+  };
   for (const [path, method] of Object.entries(methodsOf(handler, directory))) {
     const check = checks[path];
     if (etcdServices.test(path)) methods[path] = checked(upstream.relayed(path, method), check);

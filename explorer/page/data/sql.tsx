@@ -1,0 +1,138 @@
+/** A console for read-only SQL over the cluster's records, as the visitor's own etcd user. */
+import { signal } from "@preact/signals";
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import { count, counted } from "../format.ts";
+import { Card, Empty, Form, Pager, Title } from "../parts/layout.tsx";
+import { Problem, useTask } from "../parts/load.tsx";
+import { site } from "../site.ts";
+import { needsSignIn, query, session, signOut, type SqlAnswer } from "./etcd.ts";
+import { SignIn } from "./view.tsx";
+
+const pageRows = 50;
+const numeric = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL.*\))$/;
+/** It outlives the sign-in form, and visits to other pages. */
+const draft = signal("select key, value, mod_revision\nfrom records('/')\nlimit 20");
+
+export function View(): VNode {
+  const refusal = site.value.node?.dataRefusal ?? null;
+  const user = session.value?.user;
+  return (
+    <>
+      <Title text="SQL" about="Read-only queries. records('/orders/') is the table of a prefix.">
+        {user !== undefined && <button onClick={signOut}>Sign out {user}</button>}
+      </Title>
+      {refusal !== null && (
+        <Card>
+          <Empty>{refusal}</Empty>
+        </Card>
+      )}
+      {refusal === null && (needsSignIn.value ? <SignIn /> : <Console />)}
+    </>
+  );
+}
+
+function Console(): VNode {
+  const task = useTask();
+  const [answer, setAnswer] = useState<SqlAnswer | undefined>(undefined);
+  const submit = (field: (name: string) => string): void =>
+    task.run(async () => {
+      setAnswer(undefined);
+      setAnswer(await query(field("query"), revisionsIn(field("revision"))));
+    });
+  return (
+    <>
+      <Card>
+        <Form class="form sql" submit={submit}>
+          <label>
+            Query
+            <textarea
+              class="mono"
+              name="query"
+              rows={6}
+              required
+              spellcheck={false}
+              value={draft.value}
+              onInput={(event) => (draft.value = event.currentTarget.value)}
+              onKeyDown={(event) => {
+                const isRun = event.key === "Enter" && (event.ctrlKey || event.metaKey);
+                if (isRun) event.currentTarget.form?.requestSubmit();
+              }}
+            />
+          </label>
+          <div class="run">
+            <label>
+              Revision
+              <input class="mono" name="revision" placeholder="Latest" autocomplete="off" />
+            </label>
+            <button class="primary">{task.isBusy ? "Running…" : "Run"}</button>
+            <span class="muted">Ctrl+Enter</span>
+          </div>
+          <Problem text={task.error?.replace(/^sql: /, "")} />
+        </Form>
+      </Card>
+      {answer !== undefined && <Result answer={answer} />}
+    </>
+  );
+}
+
+function revisionsIn(text: string): NonNullable<SqlAnswer["revisions"]> {
+  const parts = text.split(",").filter((part) => part.trim() !== "");
+  return parts.map((part) => {
+    const [, shard = "", revision] = /^(?:(.+)=)?([1-9]\d{0,17})$/.exec(part.trim()) ?? [];
+    if (revision !== undefined) return { shard, revision };
+    throw new Error("Write a revision such as 42, or one for each shard, such as root=42,s1=7.");
+  });
+}
+
+function Result({ answer }: { answer: SqlAnswer }): VNode {
+  const { columns, rows = [], revisions = [] } = answer;
+  const [first, setFirst] = useState(0);
+  const shown = rows.slice(first, first + pageRows).map((row): unknown[] => JSON.parse(row));
+  const looks = columns.map(({ type }) => (numeric.test(type) ? "number" : ""));
+  const read = revisions.map(({ shard, revision }) => `${shard} at revision ${revision}`);
+  const summary = (
+    <span class="muted" role="status">
+      {[counted(rows.length, "row"), ...read].join(" · ")}
+    </span>
+  );
+  return (
+    <Card title="Result" aside={summary}>
+      <div class="sql-result" role="region" aria-label="Rows" tabIndex={0}>
+        <table>
+          <thead>
+            <tr>
+              {columns.map(({ name, type }, at) => (
+                <th key={at} scope="col" class={looks[at]} title={type}>
+                  {name}
+                </th>
+              ))}
+            </tr>
+          </thead>
+          <tbody>
+            {shown.map((row, index) => (
+              <tr key={first + index}>
+                {row.map((cell, at) => (
+                  <td key={at} class={looks[at]} data-label={columns[at]?.name}>
+                    <span class={cell === null ? "mono muted" : "mono"}>{textOf(cell)}</span>
+                  </td>
+                ))}
+              </tr>
+            ))}
+          </tbody>
+        </table>
+      </div>
+      <Pager
+        back={first > 0 && (() => setFirst(first - pageRows))}
+        next={first + pageRows < rows.length && (() => setFirst(first + pageRows))}
+      >
+        {count(first + 1)}–{count(first + shown.length)} of {count(rows.length)}
+      </Pager>
+    </Card>
+  );
+}
+
+function textOf(cell: unknown): string {
+  if (cell === null) return "NULL";
+  return typeof cell === "string" ? cell : JSON.stringify(cell);
+}

@@ -1,0 +1,151 @@
+/**
+ * The records of a query's prefixes, as the caller may read them. A prefix is cut where the home of
+ * its keys changes, and each home, this shard included, is read at one revision.
+ */
+import { bytesFromLatin1, bytesFromText, defined, latin1FromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { Caller } from "#api/grpc";
+import { ClusterError, endless, type KeyRange } from "#cluster/mvcc";
+import { rangeOfPrefix } from "#cluster/replicas";
+import { SqlError, type Snapshot } from "#sql";
+import { valueOf, type ClusterHandler } from "../cluster-handler.ts";
+
+interface Asked {
+  readonly prefixes: readonly string[];
+  readonly revisions: readonly etcd.ShardRevision[];
+  readonly caller: Caller;
+}
+
+interface Home {
+  /** Empty for this shard. */
+  readonly id: string;
+  readonly name: string;
+}
+
+interface Piece {
+  readonly range: KeyRange;
+  readonly home: Home;
+}
+
+const remotePageKeysMax = 2000n;
+
+/** @throws ClusterError, SqlError */
+export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promise<Snapshot> {
+  const { caller } = asked;
+  const ranges = asked.prefixes.map(rangeOf);
+  for (const range of ranges) await handler.readBarrier({ range: requestOf(range) });
+  for (const range of ranges) handler.assertPermitted({ range: requestOf(range) }, caller);
+  const pieces = ranges.map((range) => piecesOf(handler, range));
+  const samples = [...new Map(pieces.flat().map((piece) => [piece.home.id, piece])).values()];
+  const chosen = chosenRevisions(asked.revisions, samples);
+  const local = samples.find(({ home }) => home.id === "");
+  const scan = handler.backend.machine.reads.scan(chosen.get(local?.home.name ?? "") ?? 0n);
+  const revisions = new Map([["", BigInt(scan.revision)]]);
+  try {
+    for (const piece of samples.filter((one) => one !== local)) {
+      const revision = chosen.get(piece.home.name) ?? 0n;
+      const { page } = await readRemote(handler, { piece, caller, revision, limit: 1n });
+      revisions.set(piece.home.id, revision || defined(page.header, "it has a header").revision);
+    }
+  } catch (error) {
+    scan.close();
+    throw error;
+  }
+  const revisionAt = ({ id }: Home): bigint => defined(revisions.get(id), "each home was asked");
+  return {
+    revisions: samples.map(({ home }) => ({ shard: home.name, revision: revisionAt(home) })),
+    async *pages(prefix) {
+      for (const piece of pieces[prefix] ?? []) {
+        if (piece.home.id === "") yield* scan.pages(piece.range);
+        else yield* remotePages(handler, { piece, caller, revision: revisionAt(piece.home) });
+      }
+    },
+    close: scan.close,
+  };
+}
+
+function rangeOf(prefix: string): KeyRange {
+  if (prefix === "") return { from: "\0", to: endless };
+  return rangeOfPrefix(latin1FromBytes(bytesFromText(prefix)));
+}
+
+function requestOf({ from, to }: KeyRange): etcd.RangeRequest {
+  const rangeEnd = bytesFromLatin1(to === endless ? "\0" : to);
+  return { ...etcd.rangeRequestWire.empty(), key: bytesFromLatin1(from), rangeEnd };
+}
+
+function piecesOf(handler: ClusterHandler, range: KeyRange): readonly Piece[] {
+  const inner = handler.backend.machine.replicas.routes
+    .overlapping(range)
+    .flatMap(({ range: { from, to } }) => [from, to])
+    .filter((border) => border > range.from && border < range.to);
+  const borders = [...new Set([range.from, ...inner])];
+  return borders.map((from, index) => {
+    const piece = { from, to: borders[index + 1] ?? range.to };
+    return { range: piece, home: homeOf(handler, piece) };
+  });
+}
+
+function homeOf({ backend }: ClusterHandler, range: KeyRange): Home {
+  const { routes } = backend.machine.replicas;
+  const route = valueOf(routes.routeOf({ range: requestOf(range) }, "read"));
+  return route.kind === "forward" ? route.home : { id: "", name: "root" };
+}
+
+/** By the name of the shard. */
+function chosenRevisions(
+  asked: readonly etcd.ShardRevision[],
+  samples: readonly Piece[],
+): ReadonlyMap<string, bigint> {
+  const names = samples.map(({ home }) => home.name);
+  const chosen = new Map<string, bigint>();
+  for (const { shard, revision } of asked) {
+    const name = shard === "" && names.length === 1 ? (names[0] ?? "") : shard;
+    if (revision <= 0n) throw new SqlError("SQL_INVALID", "a revision is a positive number");
+    if (names.length === 0) throw new SqlError("SQL_INVALID", "it reads no records at a revision");
+    if (!names.includes(name) || chosen.has(name)) {
+      const remedy = `give each at most one revision, as ${names[0]}=${revision}`;
+      throw new SqlError("SQL_INVALID", `it reads the shards ${names.join(", ")}; ${remedy}`);
+    }
+    chosen.set(name, revision);
+  }
+  return chosen;
+}
+
+interface RemoteRead {
+  readonly piece: Piece;
+  readonly caller: Caller;
+  readonly revision: bigint;
+}
+
+async function* remotePages(handler: ClusterHandler, read: RemoteRead): AsyncGenerator<Uint8Array> {
+  let { piece } = read;
+  for (let limit = remotePageKeysMax; ;) {
+    const answer = await readRemote(handler, { ...read, piece, limit }).catch((error: unknown) => {
+      const isLarge = error instanceof ClusterError && error.code === "REPLICA_RESPONSE_LOST";
+      if (!isLarge || limit === 1n) throw error;
+    });
+    if (answer === undefined) {
+      limit = (limit + 7n) / 8n;
+      continue;
+    }
+    yield answer.bytes;
+    const last = answer.page.kvs.at(-1);
+    if (!answer.page.more || last === undefined) return;
+    piece = { ...piece, range: { ...piece.range, from: `${latin1FromBytes(last.key)}\0` } };
+    if (answer.bytes.length < 2 ** 18 && limit < remotePageKeysMax) limit *= 2n;
+  }
+}
+
+async function readRemote(
+  handler: ClusterHandler,
+  { piece, caller, revision, limit }: RemoteRead & { readonly limit: bigint },
+): Promise<{ readonly bytes: Uint8Array; readonly page: etcd.RangeResponse }> {
+  const range = { ...requestOf(piece.range), revision, limit };
+  const bytes = await handler.readRemote({ range }, caller);
+  // Another home's revisions mean something else.
+  if (bytes === undefined || homeOf(handler, piece.range).id !== piece.home.id) {
+    throw new ClusterError("REPLICA_MOVING");
+  }
+  return { bytes, page: etcd.rangeResponseWire.decode(bytes) };
+}

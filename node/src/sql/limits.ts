@@ -1,0 +1,14 @@
+/** The bounds that are not settings. */
+export const sqlLimits = {
+  queryBytesMax: 64 * 1024,
+  /** Different prefixes in one query. */
+  prefixesMax: 32,
+  /** Of one prefix. Beyond it, only the fields that the query names are columns. */
+  fieldsMax: 1000,
+  /** A value that nests deeper has NULL fields. */
+  jsonDepthMax: 500,
+  /** How often the memory of a query's process is measured. */
+  memoryCheckMs: 10,
+  /** A status message travels in a header. */
+  errorCharactersMax: 800,
+} as const;

@@ -1,0 +1,51 @@
+/** A query's result as text. Numbers keep every digit that the node sent. */
+import { plain, type JsonValue } from "#render";
+import { asSpreadsheetText } from "../data/csv.ts";
+
+interface Result {
+  readonly columns: readonly string[];
+  readonly types: readonly string[];
+  readonly rows: readonly (readonly JsonValue[])[];
+}
+
+const numeric =
+  /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL\([\d,]+\))$/;
+/** A longer cell is printed whole, but does not widen its column in other rows. */
+const paddedWidthMax = 200;
+
+export function tableFromResult({ columns, types, rows }: Result): string {
+  const lines = [columns, ...rows].map((row) =>
+    row.map((cell) => (cell === null ? "NULL" : plain(textOf(cell)))),
+  );
+  const pads = types.map((type, at) => {
+    const widest = lines.reduce((most, line) => Math.max(most, line[at]?.length ?? 0), 0);
+    const width = Math.min(widest, paddedWidthMax);
+    return (cell: string) => (numeric.test(type) ? cell.padStart(width) : cell.padEnd(width));
+  });
+  const aligned = lines.map((line) => line.map((cell, at) => pads[at]?.(cell)).join("  "));
+  return aligned.map((line) => line.trimEnd()).join("\n");
+}
+
+/** RFC 4180. NULL is an empty cell, and an empty string is `""`. */
+export function csvFromResult({ columns, types, rows }: Result): string {
+  const areNumeric = types.map((type) => numeric.test(type));
+  const cellFrom = (cell: JsonValue, at: number): string => {
+    if (cell === null) return "";
+    const text = textOf(cell);
+    const isSafe = types[at] === "BOOLEAN" || (areNumeric[at] === true && !text.endsWith("Infinity"));
+    return isSafe ? text : quoted(asSpreadsheetText(text));
+  };
+  const head = columns.map((name) => quoted(asSpreadsheetText(name)));
+  return [head, ...rows.map((row) => row.map(cellFrom))]
+    .map((row) => `${row.join(",")}\n`)
+    .join("");
+}
+
+/** Also for the separators of other locales. */
+function quoted(text: string): string {
+  return /[",;\t\r\n]|^\s|\s$|^$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
+}
+
+function textOf(cell: JsonValue): string {
+  return typeof cell === "string" ? cell : JSON.stringify(cell);
+}
