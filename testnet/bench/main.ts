@@ -24,6 +24,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["shield", () => import("./shield.ts")],
   ["rollup", () => import("./rollup.ts")],
   ["proofs", () => import("./proofs.ts")],
+  ["sql", () => import("./sql.ts")],
   ["actors", () => import("./actors.ts")],
   ["replication", () => import("./replication.ts")],
   ["contracts", () => import("./contracts.ts")],
