@@ -61,7 +61,11 @@ export function loadDataNode(sources: ConfigSources): DataSetup {
   requireNodeHome(sources.home);
   const config = loadConfig(sources);
   const etcd = loadEtcdAccess(config, sources.environment);
-  if (etcd.kind === "refused") throw new ConfigError(etcd.error);
+  if (etcd.kind === "refused") {
+    const [first, ...rest] = etcd.error;
+    assert(first !== undefined, "a refusal names a mistake");
+    throw new ConfigError([first, ...rest]);
+  }
   return { config, nodeKey: orThrow(loadNodeKey(config.paths.nodeKey)), etcd: etcd.value };
 }
 
