@@ -65,8 +65,8 @@ class Bucket {
       for (const id of this.#mailboxes.keys()) this.#schedule(id);
       for await (const entry of store.watch(prefix, { after, signal: this.#signal })) {
         // Only this worker changes mail or writes timers, and knows what it has written.
-        const isNews = entry.value === undefined || entry.createRevision === entry.modRevision;
-        const id = isNews && entry.key.split("/").at(-2) === "messages" && this.#take(entry);
+        const isNews = entry.createRevision === entry.modRevision;
+        const id = isNews && entry.key.split("/").at(-2) === "messages" && this.#take(entry, true);
         if (typeof id === "string") this.#schedule(id);
       }
     } catch (error) {
@@ -84,7 +84,7 @@ class Bucket {
     for await (const page of this.#host.store.pages(prefix)) {
       ({ revision } = page);
       for (const entry of page.entries) {
-        all.push({ ...entry, order: mailFrom(entry.value ?? "").order ?? 0 });
+        all.push({ ...entry, order: mailFrom(entry.value).order ?? 0 });
       }
     }
     all.sort((one, other) =>
@@ -92,23 +92,19 @@ class Bucket {
         ? one.order - other.order
         : Number(one.createRevision - other.createRevision),
     );
-    for (const entry of all) this.#take(entry);
+    for (const entry of all) this.#take(entry, false);
     return revision;
   }
 
   /** Returns the actor's id; undefined if the key concerns none. */
-  #take({ key, value, modRevision }: Entry): string | undefined {
+  #take({ key, value, modRevision }: Entry, isWatched: boolean): string | undefined {
     const { type, definition, fence } = this.#owned;
     const [id, kind, name = ""] = namesIn(key, 3) ?? [];
     if (id === undefined || (kind !== "messages" && kind !== "timers")) return undefined;
-    const known = this.#mailboxes.get(id);
-    if (value === undefined) {
-      known?.remove({ kind, key });
-      return known === undefined ? undefined : id;
-    }
-    const mailbox = known ?? new Mailbox(this.#host, { type, id, definition, fence });
+    const mailbox =
+      this.#mailboxes.get(id) ?? new Mailbox(this.#host, { type, id, definition, fence });
     this.#mailboxes.set(id, mailbox);
-    mailbox.add(itemOf({ key, kind, name, mail: mailFrom(value), modRevision }));
+    mailbox.receive(itemOf({ key, kind, name, mail: mailFrom(value), modRevision }), isWatched);
     return id;
   }
 

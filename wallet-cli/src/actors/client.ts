@@ -54,7 +54,7 @@ export class ActorClient {
   /** @yields the messages that have failed too often */
   async *deadLetters(): AsyncGenerator<DeadLetter> {
     for await (const { entries } of this.#store.pages(this.#layout.deadLetters())) {
-      for (const { key, value = "" } of entries) {
+      for (const { key, value } of entries) {
         const [type, id = "", messageId = ""] = namesIn(key, 3) ?? [];
         const { method, payload, error = "" } = mailFrom(value);
         if (type !== undefined) yield { type, id, messageId, method, payload, error };
@@ -66,7 +66,7 @@ export class ActorClient {
   async retry(letter: DeadLetter): Promise<boolean> {
     const key = this.#layout.deadLetter(letter, letter.messageId);
     const stored = await this.#store.get(key);
-    if (stored?.value === undefined) return false;
+    if (stored === undefined) return false;
     const { method, payload } = mailFrom(stored.value);
     const mailKey = this.#layout.mail(letter, "messages") + encoded(letter.messageId);
     const { succeeded } = await this.#store.txn({
@@ -92,23 +92,15 @@ export class ActorClient {
     const { messageId, ...mail } = message;
     const mailbox = this.#layout.mail(actor, "messages");
     const [key, done] = [mailbox + encoded(messageId), this.#layout.done(actor, messageId)];
-    const dead = this.#layout.deadLetter(actor, messageId);
     const value = textOfMail({ ...mail, isRemembered: true });
     const answer = await this.#store.txn({
-      compare: [key, done, dead].map((one) => writtenAt(one, 0n)),
+      compare: [writtenAt(key, 0n), writtenAt(done, 0n)],
       success: [ops.put(key, { value }), ops.count(mailbox)],
-      failure: [ops.get(done), ops.get(dead)],
     });
     const { succeeded, revision } = answer;
-    if (!succeeded) {
-      return {
-        isNew: false,
-        revision,
-        reply: (answer.entries(0)[0] ?? answer.entries(1)[0])?.value,
-      };
-    }
+    if (!succeeded) return { isNew: false, revision, reply: (await this.#store.get(done))?.value };
     const isOver = answer.count(1) > actorLimits.mailboxMax;
-    if (isOver && (await this.#withdraw([key, done, dead], revision))) {
+    if (isOver && (await this.#withdraw([key, done], revision))) {
       const text = `${actor.type} ${actor.id} has ${actorLimits.mailboxMax} messages waiting`;
       throw new ActorError({ code: "MAILBOX_FULL", message: `${text}; check that a worker runs` });
     }
@@ -156,7 +148,7 @@ export class ActorClient {
     const [prefix, { signal }] = [this.#layout.replies(this.#name), this.#closed];
     try {
       for await (const { key, value } of this.#store.watch(prefix, { after, signal })) {
-        if (value !== undefined) this.#callers.get(key)?.(value);
+        this.#callers.get(key)?.(value);
       }
     } catch {
       // Callers poll meanwhile, and the next call watches again.

@@ -36,6 +36,8 @@ export interface Item {
   readonly readyAt: number;
   /** Since when it waits for room in another mailbox. */
   readonly blockedAt?: number;
+  /** It came to a long mailbox, so its sender may have taken it back. */
+  readonly mayBeWithdrawn?: boolean;
 }
 
 interface Home {
@@ -69,12 +71,22 @@ export class Mailbox {
     return this.#items.messages.size + this.#items.timers.size === 0;
   }
 
-  add(item: Item): void {
+  /** Deletions are not watched, which saves an event a message. @throws under a flood of them */
+  receive(item: Item, isWatched: boolean): void {
+    const { messages } = this.#items;
+    messages.delete(item.key);
+    this.#add({ ...item, mayBeWithdrawn: messages.size > actorLimits.mailboxMax / 2 });
+    if (isWatched && messages.size > 8 * actorLimits.mailboxMax)
+      throw new Error("a mailbox is flooded");
+  }
+
+  #add(item: Item): void {
     this.#items[item.kind].set(item.key, item);
   }
 
-  remove({ kind, key }: Pick<Item, "kind" | "key">): void {
-    this.#items[kind].delete(key);
+  /** Unless a newer message has come under the same id. */
+  #remove({ kind, key, modRevision }: Item): void {
+    if (this.#items[kind].get(key)?.modRevision === modRevision) this.#items[kind].delete(key);
   }
 
   /** Frees the memory of an idle actor. */
@@ -96,6 +108,7 @@ export class Mailbox {
    * @throws if the transaction's outcome is unknown, or the worker's view is out of date
    */
   async handle(given: Item, isSuspect: boolean): Promise<void> {
+    if (await this.#isWithdrawn(given)) return this.#remove(given);
     const attempts = given.mail.attempts ?? 0;
     if (attempts >= this.#host.attempts) return this.#bury(given, given.mail.error ?? "");
     const error = "the worker ended while the handler ran";
@@ -110,7 +123,20 @@ export class Mailbox {
       (cause: unknown) => ({ failure: textOf(cause) }),
     );
     if ("failure" in outcome) return this.#fail(item, { attempts, error: outcome.failure });
-    const { effects } = outcome;
+    return this.#conclude(item, { attempts, effects: outcome.effects });
+  }
+
+  async #isWithdrawn({ mayBeWithdrawn, key, modRevision }: Item): Promise<boolean> {
+    return (
+      mayBeWithdrawn === true && (await this.#host.store.get(key))?.modRevision !== modRevision
+    );
+  }
+
+  async #conclude(
+    item: Item,
+    turn: { readonly attempts: number; readonly effects: Effects },
+  ): Promise<void> {
+    const { attempts, effects } = turn;
     if (this.#timersAfter(item, effects) > actorLimits.timersMax) {
       return this.#fail(item, {
         attempts,
@@ -127,7 +153,7 @@ export class Mailbox {
         error: `the mailbox of ${full.type} ${full.id} is full`,
       });
     }
-    return this.add({ ...item, blockedAt, readyAt: Date.now() + blockedPauseMs });
+    return this.#add({ ...item, blockedAt, readyAt: Date.now() + blockedPauseMs });
   }
 
   #timersAfter(item: Item, { timers }: Effects): number {
@@ -165,7 +191,7 @@ export class Mailbox {
   async #rewrite(item: Item, mail: Mail): Promise<Item> {
     const answer = await this.#commit(item, [ops.put(item.key, { value: JSON.stringify(mail) })]);
     const rewritten = itemOf({ ...item, mail, modRevision: answer.revision });
-    this.add(rewritten);
+    this.#add(rewritten);
     return rewritten;
   }
 
@@ -175,7 +201,7 @@ export class Mailbox {
     const letter = ops.put(key, { value: JSON.stringify({ method, payload, error }) });
     const replies = await this.#replies(item, JSON.stringify({ error }));
     await this.#commit(item, [ops.delete(item.key), letter, ...replies]);
-    this.remove(item);
+    this.#remove(item);
     this.#host.log(`${this.#actor.type} ${this.#actor.id}: ${method} is the dead letter ${key}`);
   }
 
@@ -196,12 +222,12 @@ export class Mailbox {
       ...targets.map((mailbox) => ops.count(mailbox)),
     ]);
     const { revision } = answer;
-    this.remove(item);
+    this.#remove(item);
     if (isChanged) this.#state = { text: state, revision: state === undefined ? 0n : revision };
     for (const [name, value] of timers) {
       const timer = { key: timersPrefix + encoded(name), kind: "timers", name } as const;
-      if (value === undefined) this.remove(timer);
-      else this.add(itemOf({ ...timer, mail: mailFrom(value), modRevision: revision }));
+      if (value === undefined) this.#items.timers.delete(timer.key);
+      else this.#add(itemOf({ ...timer, mail: mailFrom(value), modRevision: revision }));
     }
     for (const [at, mailbox] of targets.entries()) {
       if (answer.count(at - targets.length) >= actorLimits.mailboxMax) full.add(mailbox);

@@ -13,8 +13,7 @@ export interface StoreOptions {
 
 export interface Entry {
   readonly key: string;
-  /** Undefined in the event of a deletion. */
-  readonly value: string | undefined;
+  readonly value: string;
   readonly createRevision: bigint;
   readonly modRevision: bigint;
 }
@@ -82,9 +81,8 @@ export class Answer {
   }
 }
 
-function entryOf({ key, value, createRevision, modRevision }: etcd.KeyValue, exists = true): Entry {
-  const text = exists ? decoder.decode(value) : undefined;
-  return { key: decoder.decode(key), value: text, createRevision, modRevision };
+function entryOf({ key, value, createRevision, modRevision }: etcd.KeyValue): Entry {
+  return { key: decoder.decode(key), value: decoder.decode(value), createRevision, modRevision };
 }
 
 export class Store {
@@ -121,21 +119,19 @@ export class Store {
     }
   }
 
-  /** @yields the changes after a revision @throws once the watch has ended, or the signal */
+  /** @yields the puts after a revision @throws once the watch has ended, or the signal */
   async *watch(
     prefix: string,
     { after, signal }: { readonly after: bigint; readonly signal: AbortSignal },
   ): AsyncGenerator<Entry> {
     const from = { ...etcd.watchCreateRequestWire.empty(), startRevision: after + 1n };
-    const createRequest = { ...from, ...rangeOf(prefix) };
+    const createRequest = { ...from, ...rangeOf(prefix), filters: [etcd.watchFilter.nodelete] };
     const requests = [{ ...etcd.watchRequestWire.empty(), createRequest }];
     // A member that is cut off from its cluster then ends the watch instead of staying silent.
     const call = { requests, signal, metadata: { hasleader: "true" } };
     for await (const answer of (await this.#connected()).stream(dataMethods.watch, call)) {
       if (answer.canceled) throw new Error(`a watch was cancelled: ${answer.cancelReason}`);
-      for (const { type, kv } of answer.events) {
-        if (kv !== undefined) yield entryOf(kv, type === etcd.eventType.put);
-      }
+      for (const { kv } of answer.events) if (kv !== undefined) yield entryOf(kv);
     }
     throw new Error("a watch has ended");
   }

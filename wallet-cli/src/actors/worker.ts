@@ -113,7 +113,7 @@ export class ActorWorker {
     const changes = [...this.#types].flatMap(([type, definition]) => {
       const hosts = answer
         .entries(0)
-        .filter(({ value }) => value?.split(" ").includes(encoded(type)) === true);
+        .filter(({ value }) => value.split(" ").includes(encoded(type)));
       return Array.from({ length: actorLimits.buckets }, (_, number) => {
         const name = bucketName(type, number);
         const isOwn = winnerOf(name, hosts)?.endsWith(this.#name) === true;

@@ -177,6 +177,27 @@ describe("actors", () => {
     assert.equal(await etcd.getAll().prefix(`${prefix}mail/slow/`).count(), 1);
   });
 
+  it("never handle a message that a full mailbox has refused", async () => {
+    const [entered, gate] = [Promise.withResolvers(), Promise.withResolvers()];
+    const seen = new Set();
+    async function add(_, item) {
+      seen.add(item);
+      entered.resolve();
+      await gate.promise;
+    }
+    const log = [];
+    await actors.run({ list: { on: { add } } }, { log: (line) => log.push(line) });
+    const actor = actors.get("list", "one");
+    await actor.send("add");
+    await entered.promise;
+    await Promise.all(Array.from({ length: 999 }, () => actor.send("add")));
+    await assert.rejects(actor.send("add", { payload: "refused" }), { code: "MAILBOX_FULL" });
+    gate.resolve();
+    await until(async () => (await etcd.getAll().prefix(`${prefix}mail/`).count()) === 0);
+    await actor.call("add", { payload: "last" });
+    assert.deepEqual([[...seen], log], [[undefined, "last"], []]);
+  });
+
   it("refuse bad names, values and options", async () => {
     const actor = actors.get("list", "one");
     const refused = [
