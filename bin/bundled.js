@@ -29,6 +29,7 @@ export const programs = [
   "circuits/src/prover/thread.ts",
   "node/src/runtime/cluster/external-etcd-thread.ts",
   "node/src/runtime/cluster/thread.ts",
+  "node/src/runtime/miner/thread.ts",
   "node/src/runtime/sequencer/thread.ts",
   "node/src/io/check-proofs.ts",
   "node/src/main.ts",

@@ -18,6 +18,7 @@ import {
   type Module,
   type QueryMethod,
 } from "@pyralog/chain/execution";
+import { payBlockReward, readBlockReward, writeBlockReward } from "./block-reward.ts";
 import { mintForBlock, type MintServices } from "./inflate.ts";
 import {
   checkParams,
@@ -104,13 +105,16 @@ export function createMintModule(services: MintServices, version: number): Modul
       const expected = inflation * services.coins.supply(store, params.mintDenom);
       const annualProvisions = decimalFromGenesis(provisions, expected);
       writeMinter(store, { inflation, annualProvisions, time: block.time });
+      writeBlockReward(store, genesis.at("block_reward").amount(0n));
       return [];
     },
     // oxlint-disable-next-line require-yield -- one value
     *exportGenesis({ store }) {
       const params = readParams(store);
       const { inflation, annualProvisions } = readMinter(store);
+      const reward = readBlockReward(store);
       return {
+        ...(reward === 0n ? {} : { block_reward: reward.toString() }),
         minter: {
           inflation: decimalToText(inflation.toString()),
           annual_provisions: decimalToText(annualProvisions.toString()),
@@ -128,6 +132,7 @@ export function createMintModule(services: MintServices, version: number): Modul
     // oxlint-disable-next-line require-yield -- one payment
     *beginBlock(context) {
       mintForBlock(context, services);
+      payBlockReward(context, services);
     },
   };
 }

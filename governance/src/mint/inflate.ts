@@ -3,6 +3,7 @@
  * the fees go.
  */
 import { decimalOne, moduleAddress, type CoinKeeper, type Context } from "@pyralog/chain/execution";
+import type { Address } from "@pyralog/chain/types";
 import type { StakingKeeper } from "../staking/index.ts";
 import { readMinter, readParams, writeMinter } from "./params.ts";
 import type { ParamsMessage } from "./wire.ts";
@@ -12,6 +13,8 @@ export interface MintServices {
   readonly staking: StakingKeeper;
   /** The module account that fees go to. */
   readonly feeCollector: string;
+  /** Whether the address is a module's. */
+  readonly isBlocked: (address: Address) => boolean;
 }
 
 /** A year of 365.25 days. */

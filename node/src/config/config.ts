@@ -2,6 +2,7 @@
  * One operator's settings, read once and frozen. Sections and keys are CometBFT's
  * where it has them; durations are milliseconds. What all operators agree on is genesis instead.
  */
+import type { Address } from "@pyralog/chain/types";
 import type { GasPrices } from "@pyralog/chain/execution";
 import type { ChainConfig } from "./chain/chain-settings.ts";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
@@ -99,6 +100,7 @@ export interface ConsensusConfig {
   readonly precommitTimeoutDeltaMs: number;
   /** How long a decided height waits for late precommits before the next one begins. */
   readonly commitTimeoutMs: number;
+  readonly miningAddress: Address | undefined;
 }
 
 export interface ClusterConfig {

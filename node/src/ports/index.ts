@@ -172,7 +172,9 @@ export interface Wire {
 export interface Miner {
   /** Replaces the last job, or stops if undefined. `found` is called at most once, and later. */
   mine(
-    job: { readonly header: Uint8Array; readonly target: bigint } | undefined,
+    job:
+      | { readonly header: Uint8Array; readonly target: bigint; readonly hashesPerSecond: number }
+      | undefined,
     found: (nonce: bigint) => void,
   ): void;
 }

@@ -32,6 +32,7 @@ import {
   systemClock,
   systemTimers,
 } from "#io";
+import { ThreadMiner } from "./miner/thread-miner.ts";
 import type { Log, ObservedWire } from "#ports";
 import { openBasics, type Closing, type OuterWorld, type Run } from "./chain-run.ts";
 import type { MetricsRegistry } from "./metrics/metrics.ts";
@@ -129,8 +130,7 @@ async function run(parts: Run): Promise<void> {
   const opened = await openPorts(parts);
   const { ports, crypto, metrics, info } = opened;
   await syncStateIfNew({ ...parts, ...opened });
-  const { versionsMax } = config.state;
-  const state = await loadState(ports.applicationTable, { versionsMax });
+  const state = await loadState(ports.applicationTable, { versionsMax: config.state.versionsMax });
   const { gasPricesMin } = config.app;
   const time = await loadBlockTime(ports.chainTable);
   const application = createApplication({
@@ -148,6 +148,7 @@ async function run(parts: Run): Promise<void> {
     secretKey: validatorKey.secretKey,
     sharedRecord: failover?.group,
     timeouts: timeoutsOf(setup),
+    rewardAddress: config.consensus.miningAddress,
     mempool: mempoolLimitsOf(setup),
     blocksKept: config.app.blocksKeptMin,
     ...(outer.walSegmentBytes === undefined ? {} : { walSegmentBytes: outer.walSegmentBytes }),
@@ -206,6 +207,8 @@ async function openPorts(parts: Run): Promise<Opened> {
       introduction: encodeNodeInfo(told),
       ...(isDev ? { control: links } : {}),
     });
+  const miner = new ThreadMiner(parts.failed);
+  parts.closing.unshift(() => miner.stop());
   const ports = withWriteBehind({
     ...world,
     disk: await outer.openDisk(config.paths.data),
@@ -216,6 +219,7 @@ async function openPorts(parts: Run): Promise<Opened> {
     log: logs.module("consensus"),
     metrics,
     proofs,
+    miner,
   });
   refuseCometbftData(ports.applicationTable, config);
   return { ports, crypto, metrics, info, createWire };

@@ -42,6 +42,8 @@ export interface EngineContext<Params = Readonly<Record<string, number>>> {
   readonly timeouts: Timeouts;
   /** Every node has a key. It is a validator while `chain.validators` contains it. */
   readonly self: { readonly address: Address; readonly publicKey: PublicKey };
+  /** The account that this node mines for, if its operator has named one. */
+  readonly rewardAddress?: Address | undefined;
   /** Differs between nodes and starts; for `createPrng`. Not secret. */
   readonly seed: number;
   /**
@@ -77,10 +79,12 @@ export interface NamedBlock {
   readonly blockId: BlockId;
 }
 
-/** Find a nonce so that the hash of `header` and the nonce is at most `target`. */
+/** Find a nonce so that BLAKE3(`header`, nonce in 8 big-endian bytes) is at most `target`. */
 export interface MiningJob {
   readonly header: Uint8Array;
   readonly target: bigint;
+  /** Zero for no limit. */
+  readonly hashesPerSecond: number;
 }
 
 /** `now` is the wall clock, which may jump; `monotonicMs` is for durations. */

@@ -4,8 +4,7 @@
  * sends nothing itself: `step` says what is to be done, in the order in which it must be done.
  */
 import { assert, defined } from "#base";
-import type { Crypto } from "#crypto";
-import { createTime, type Address, type Time } from "#types";
+import { createTime, type Address, type SignatureVerifier, type Time } from "#types";
 import type { Engine, EngineStatus } from "../engine/engine.ts";
 import { adoptRecord, obeyRecord, resumeRound } from "./adopt-record.ts";
 import type { Effect } from "./effect.ts";
@@ -31,7 +30,7 @@ const nanosecondsPerMs = 1_000_000n;
 
 export interface TendermintOptions {
   readonly chainId: string;
-  readonly crypto: Crypto;
+  readonly crypto: SignatureVerifier;
   /** The address of the key that `sign` effects reach; without one the node only follows. */
   readonly self?: Address;
   readonly timeouts?: Partial<Timeouts>;

@@ -1,13 +1,12 @@
 /** What every part of the engine works on during one step. */
-import type { Crypto } from "#crypto";
-import type { Address, Time } from "#types";
+import type { Address, SignatureVerifier, Time } from "#types";
 import type { Effect } from "./effect.ts";
 import type { HeightState } from "./height-state.ts";
 import type { Timeouts } from "./limits.ts";
 
 export interface EngineSettings {
   readonly chainId: string;
-  readonly crypto: Crypto;
+  readonly crypto: SignatureVerifier;
   readonly self?: Address;
   readonly timeouts: Timeouts;
 }

@@ -1,6 +1,9 @@
-/** `[consensus]`: the timeouts of a round. */
+/** `[consensus]`: the timeouts of a round, and mining. */
+import { ok, refused, type Result } from "@pyralog/chain/base";
+import { bytesFromBech32 } from "@pyralog/chain/crypto";
+import { attempt, createAddress, type Address } from "@pyralog/chain/types";
 import type { ConsensusConfig } from "../config.ts";
-import { duration, type ReadSetting, type Setting } from "../setting.ts";
+import { duration, text, type ReadSetting, type Setting } from "../setting.ts";
 
 function wait(name: string, told: { initial: string; about: string }): Setting<number> {
   return duration(name, { ...told, minMs: 1 });
@@ -44,5 +47,20 @@ export function consensus(read: ReadSetting): ConsensusConfig {
         about: "Pause between a decision and the next height: about the block interval.",
       }),
     ),
+    miningAddress: read(
+      place,
+      text("mining_address", {
+        initial: "",
+        about: "Under an engine that mines: who gets the rewards. Empty: only a validator mines.",
+        wanted: 'write an account address, such as "pyr1…", or ""',
+        parse: accountFromText,
+      }),
+    ),
   };
+}
+
+function accountFromText(written: string): Result<Address | undefined, string> {
+  if (written === "") return ok(undefined);
+  const address = attempt(() => createAddress(bytesFromBech32(written).bytes));
+  return address.kind === "ok" ? address : refused("is not an account address");
 }

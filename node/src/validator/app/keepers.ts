@@ -65,7 +65,7 @@ export function keepersOf(others: Others): ModuleKeepers {
     bank: { accounts: accountKeeper, coins, isBlocked },
     staking,
     stake,
-    mint: { coins, staking: stake, feeCollector },
+    mint: { coins, staking: stake, feeCollector, isBlocked: (to) => others.isBlocked(to) },
     distribution,
     evidence: { staking: stake, slashing, consensus: consensusKeeper },
     gov: { coins, staking: stake },

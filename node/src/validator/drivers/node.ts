@@ -14,7 +14,7 @@ import type { Crypto } from "@pyralog/chain/crypto";
 import type { MempoolLimits } from "@pyralog/chain/mempool";
 import { nextHeight } from "@pyralog/chain/replica";
 import { BlockSync } from "@pyralog/chain/sync";
-import type { GenesisDocument, PublicKey } from "@pyralog/chain/types";
+import type { Address, GenesisDocument, PublicKey } from "@pyralog/chain/types";
 import type {
   Clock,
   Disk,
@@ -75,6 +75,8 @@ export interface NodeOptions {
   /** For a simulated Byzantine node: what runs in place of an engine with certificates. */
   readonly wrapEngine?: ((engine: Engine, context: EngineContext) => Engine) | undefined;
   readonly timeouts: NonNullable<TendermintOptions["timeouts"]>;
+  /** For engines that mine. */
+  readonly rewardAddress?: Address | undefined;
   readonly mempool: Partial<MempoolLimits>;
   /** Blocks kept below the newest; zero keeps all. */
   readonly blocksKept: number;

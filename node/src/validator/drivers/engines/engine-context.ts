@@ -10,6 +10,7 @@ import { sha256, type Crypto } from "@pyralog/chain/crypto";
 import {
   validatorAddress,
   verifySignature,
+  type Address,
   type GenesisDocument,
   type PublicKey,
 } from "@pyralog/chain/types";
@@ -24,6 +25,7 @@ export function engineContextOf(
     readonly publicKey: PublicKey;
     readonly timeouts: Partial<Timeouts>;
     readonly clock: Clock;
+    readonly rewardAddress?: Address | undefined;
   },
 ): EngineContext {
   const { crypto, secretKey, publicKey } = node;
@@ -37,6 +39,7 @@ export function engineContextOf(
     params,
     timeouts: { ...timeoutsDefault, ...node.timeouts },
     self: { address: validatorAddress(publicKey), publicKey },
+    rewardAddress: node.rewardAddress,
     seed: new DataView(start.buffer, start.byteOffset).getUint32(0),
     sign: (message) => crypto.signEd25519({ secretKey, message: bound(message) }),
     verify: (signed) => verifySignature(crypto, { ...signed, message: bound(signed.message) }),

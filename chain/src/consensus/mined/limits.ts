@@ -1,0 +1,19 @@
+/** Bounds of the engines that mine. */
+export const minedLimits = Object.freeze({
+  /** Blocks above the last final one, on all branches, and their transactions. */
+  treeBlocksMax: 4096,
+  treeBytesMax: 192 * 1024 * 1024,
+  /** An answer to a request for blocks ends with the block that reaches one of these. */
+  batchBlocksMax: 64,
+  batchBytesMax: 1024 * 1024,
+  /** What is sent to one peer on request. A request costs `requestBytes` besides its answer. */
+  servedBytesPerSecond: 4 * 1024 * 1024,
+  requestBytes: 32 * 1024,
+  locatorHashesMax: 32,
+  /** The tip is announced, and an unanswered request repeated, at this interval. */
+  tickMs: 500,
+  /** Final headers that are kept to verify a deeper reorganisation. */
+  finalHeadersMax: 4096,
+  /** The log is compacted when it has doubled, and grown by at least this. */
+  logGrowthBytesMin: 1024 * 1024,
+});

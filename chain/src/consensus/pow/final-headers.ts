@@ -1,0 +1,72 @@
+/** The newest final headers: what a chain that forks below finality is measured against. */
+import { equalBytes, hexFromBytes } from "#base";
+import { locate, locatorOf } from "../mined/block-relay.ts";
+import { keyOf, workOf, type MinedHeader } from "../mined/header.ts";
+import { minedLimits } from "../mined/limits.ts";
+import { retargetFactorMax, type Tip } from "../mined/rules.ts";
+
+export class FinalHeaders {
+  /** Consecutive, oldest first. */
+  readonly #headers: MinedHeader[] = [];
+  /** Of each one's parent. */
+  readonly #parentKeys: string[] = [];
+
+  get headers(): readonly MinedHeader[] {
+    return this.#headers;
+  }
+
+  /** After a crash the log may repeat heights, or lack some: then it starts anew. */
+  add(header: MinedHeader): void {
+    const parentKey = hexFromBytes(header.parent);
+    const last = this.#headers.at(-1);
+    if (last === undefined || keyOf(last) !== parentKey) {
+      const kept = Math.max(0, this.#parentKeys.lastIndexOf(parentKey));
+      this.#headers.length = kept;
+      this.#parentKeys.length = kept;
+    }
+    this.#headers.push(header);
+    this.#parentKeys.push(parentKey);
+    if (this.#headers.length <= minedLimits.finalHeadersMax) return;
+    this.#headers.shift();
+    this.#parentKeys.shift();
+  }
+
+  locator(root: Tip): readonly Uint8Array[] {
+    return locatorOf([...this.#headers.map(({ parent }) => parent), root.hash]);
+  }
+
+  /** Undefined if the locator names nothing below the last final block. */
+  after(locator: readonly Uint8Array[]): readonly MinedHeader[] | undefined {
+    const start = locate(locator, this.#parentKeys);
+    return start === undefined ? undefined : this.#headers.slice(start);
+  }
+
+  /**
+   * If the headers leave our chain below the root: the first height that they replace, and their
+   * cumulative work. Counting stops at a gap, and at a target that no retarget could give.
+   */
+  rival(
+    headers: readonly MinedHeader[],
+    { root, retargetBlocks }: { readonly root: Tip; readonly retargetBlocks: number },
+  ): { readonly height: bigint; readonly work: bigint } | undefined {
+    const ours = new Set([...this.#parentKeys, keyOf(root)]);
+    const theirs = headers.filter((header) => !ours.has(keyOf(header)));
+    const fork = this.#parentKeys.lastIndexOf(hexFromBytes(theirs[0]?.parent ?? root.hash));
+    const replaced = this.#headers.slice(fork);
+    const [first] = replaced;
+    if (fork < 0 || first === undefined) return undefined;
+    let work = replaced.reduce((left, { target }) => left - workOf(target), root.work);
+    let previous = { hash: first.parent, target: first.target };
+    let sinceRetarget = retargetBlocks;
+    for (const header of theirs) {
+      const isRetarget = header.target !== previous.target;
+      const isAllowed =
+        sinceRetarget >= retargetBlocks && header.target >= previous.target / retargetFactorMax;
+      if (!equalBytes(header.parent, previous.hash) || (isRetarget && !isAllowed)) break;
+      sinceRetarget = isRetarget ? 1 : sinceRetarget + 1;
+      work += workOf(header.target);
+      previous = header;
+    }
+    return { height: first.height, work };
+  }
+}
