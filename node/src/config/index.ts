@@ -41,6 +41,7 @@ export {
   heightSignedIn,
   refuseUnderCometbft,
   saveCometbftHome,
+  signHeightAdvice,
 } from "./chain/cometbft-home.ts";
 export { clusterListeners } from "./cluster-conflicts.ts";
 export { isClusterUntouched } from "./cluster-settings.ts";

@@ -17,11 +17,15 @@ import {
 } from "#config";
 import { aHome } from "./a-home.ts";
 
+const signedAt = (height: string) =>
+  JSON.stringify({ height, round: 1, step: 2, signature: "AA==" }, undefined, 2);
+
 describe('chain.engine = "cometbft"', () => {
   let made: ReturnType<typeof aHome>;
   const configWith = (flags: Readonly<Record<string, string>> = {}): Config =>
     loadConfig({ home: made.home, flags: { "chain.engine": "cometbft", ...flags } });
   const tomlPath = (): string => join(cometbftHome(made.home), "config/config.toml");
+  const signFrom = (signFromHeight: bigint) => saveCometbftHome(configWith(), { signFromHeight });
 
   beforeEach(() => {
     made = aHome({ validatorKey: jsonFromValidatorKey(createValidatorKey()) });
@@ -51,11 +55,29 @@ describe('chain.engine = "cometbft"', () => {
   it("makes no new sign state for a key that may have signed, without a height", () => {
     saveCometbftHome(configWith());
     rmSync(cometbftHome(made.home), { recursive: true });
-    assert.throws(() => saveCometbftHome(configWith()), /--sign-from-height/);
+    assert.throws(() => saveCometbftHome(configWith()), /--sign-from-height.*plus one/);
     assert.ok(!existsSync(cometbftHome(made.home)));
     saveCometbftHome(configWith(), { signFromHeight: 70n });
     saveCometbftHome(configWith());
     assert.equal(heightSignedIn(made.home), 70n);
-    assert.throws(() => saveCometbftHome(configWith(), { signFromHeight: 69n }), /above 70/);
+  });
+
+  it("corrects a height that was named too high, but never forgets a signature", () => {
+    const path = join(cometbftHome(made.home), "data/priv_validator_state.json");
+    signFrom(70n);
+    signFrom(55n);
+    assert.equal(heightSignedIn(made.home), 55n);
+
+    writeFileSync(path, signedAt("55"));
+    assert.throws(() => signFrom(54n), /at least 55/);
+    signFrom(90n);
+    signFrom(80n);
+    assert.equal(heightSignedIn(made.home), 80n);
+    assert.throws(() => signFrom(54n), /at least 55/);
+    signFrom(55n);
+    assert.equal(readFileSync(path, "utf8"), signedAt("55"));
+
+    writeFileSync(path, signedAt("60"));
+    assert.throws(() => signFrom(55n), /at least 60/);
   });
 });

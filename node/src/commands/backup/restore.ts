@@ -13,6 +13,7 @@ import {
   loadValidatorPublicKey,
   replaceFile,
   saveSettings,
+  signHeightAdvice,
   syncDirectory,
   type HomePaths,
 } from "#config";
@@ -154,7 +155,7 @@ function cometbftNext(home: string): string {
   const configure = shellLine(["pyralogd", "cometbft", "configure", "--home", home]);
   return (
     "CometBFT's home is not in a backup. Stop every other machine with this key, then run\n" +
-    `${configure} --sign-from-height HEIGHT\nwith a height above the chain's.`
+    `${configure} --sign-from-height HEIGHT\n${signHeightAdvice}.`
   );
 }
 

@@ -24,6 +24,12 @@ export interface CometbftOptions {
 
 const ownKey = "../config/priv_validator_key.json";
 const stateFile = "data/priv_validator_state.json";
+/** The key's last real sign state, from before a height was named in its place. */
+const replacedFile = "data/replaced_validator_state.json";
+/** How to choose `--sign-from-height`. */
+export const signHeightAdvice =
+  "with a height above the chain's. If the chain has halted without this validator, " +
+  "that is its latest block's plus one: it never reaches a later height";
 const header =
   "# CometBFT's settings. `pyralogd cometbft configure` writes those that follow from\n" +
   "# the node's config.toml, and keeps any that you add.\n";
@@ -47,7 +53,11 @@ export function saveCometbftHome(config: Config, options: CometbftOptions = {}):
   for (const name of ["config", "data"]) {
     mkdirSync(join(home, name), { recursive: true, mode: 0o700 });
   }
-  if (state !== undefined) replaceFile(join(home, stateFile), { text: state, mode: 0o600 });
+  if (state !== undefined) {
+    const signed = lastSignState(home);
+    if (signed !== "") replaceFile(join(home, replacedFile), { text: signed, mode: 0o600 });
+    replaceFile(join(home, stateFile), { text: state, mode: 0o600 });
+  }
   if (signer !== "none") {
     const text = "CometBFT signs for this validator: never reset its sign state.\n";
     replaceFile(markerOf(paths), { text, mode: 0o644 });
@@ -58,11 +68,18 @@ export function saveCometbftHome(config: Config, options: CometbftOptions = {}):
 
 /** The last height that either engine has signed with this home's key; zero before the first. */
 export function heightSignedIn(home: string): bigint {
-  const path = join(cometbftHome(home), stateFile);
-  const text = existsSync(path) ? readFileSync(path, "utf8") : "";
-  const external = BigInt(/"height":\s*"(\d+)"/.exec(text)?.[1] ?? 0);
+  const external = heightIn(textOf(join(cometbftHome(home), stateFile)));
   const embedded = heightSigned(homePaths(home).signRecord);
   return external > embedded ? external : embedded;
+}
+
+const textOf = (path: string): string => (existsSync(path) ? readFileSync(path, "utf8") : "");
+const heightIn = (state: string): bigint => BigInt(/"height":\s*"(\d+)"/.exec(state)?.[1] ?? 0);
+
+/** Empty if no signature is known. Step 0 is a height that was only named. */
+function lastSignState(home: string): string {
+  const state = textOf(join(home, stateFile));
+  return state === "" || /"step":\s*0\b/.test(state) ? textOf(join(home, replacedFile)) : state;
 }
 
 /** @throws CommandError `ENGINE_OUTSIDE` under CometBFT, which says what to do instead */
@@ -109,19 +126,34 @@ function newSignState(paths: HomePaths, { signFromHeight }: CometbftOptions): st
   }
   const path = join(cometbftHome(paths.home), stateFile);
   const signed = heightSignedIn(paths.home);
-  if (signFromHeight !== undefined && signFromHeight <= signed) {
-    throw refusal(`--sign-from-height must be above ${signed}, which the key has reached`);
-  }
-  if (signFromHeight === undefined && existsSync(path)) return undefined;
-  const wasUsed = signed > 0n || [markerOf(paths), join(paths.data, "sign-hold")].some(existsSync);
-  if (signFromHeight === undefined && wasUsed) {
+  if (signFromHeight !== undefined) return signStateFrom(paths, signFromHeight);
+  if (existsSync(path)) return undefined;
+  if (signed > 0n || [markerOf(paths), join(paths.data, "sign-hold")].some(existsSync)) {
     throw refusal(
       `the validator key may have signed, and ${path} is missing; stop every other machine ` +
         "that has the key, then run `pyralogd cometbft configure --sign-from-height HEIGHT` " +
-        "with a height above the chain's",
+        signHeightAdvice,
     );
   }
-  return `${JSON.stringify({ height: String(signFromHeight ?? 0n), round: 0, step: 0 })}\n`;
+  return unusedState(0n);
+}
+
+/** Only signatures bound the height, so one that was named too high can be corrected. */
+function signStateFrom(paths: HomePaths, height: bigint): string {
+  const last = lastSignState(cometbftHome(paths.home));
+  const [external, embedded] = [heightIn(last), heightSigned(paths.signRecord)];
+  if (height < external) {
+    throw refusal(`--sign-from-height must be at least ${external}, where the key has signed`);
+  }
+  if (height <= embedded) {
+    throw refusal(`--sign-from-height must be above ${embedded}, where the key has signed`);
+  }
+  // A halted chain may be deciding that very height; CometBFT then keeps to its earlier votes.
+  return height === external ? last : unusedState(height);
+}
+
+function unusedState(height: bigint): string {
+  return `${JSON.stringify({ height: String(height), round: 0, step: 0 })}\n`;
 }
 
 /** In `config/`, so that it outlives CometBFT's home and is part of a backup. */
