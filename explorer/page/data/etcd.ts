@@ -90,7 +90,7 @@ function rangeOf(prefix: string): { readonly key: string; readonly range_end: st
 }
 
 /** One page: from the prefix's first key, or after the given one. `count` is of all from there. */
-export function fetchPage(
+export async function fetchPage(
   prefix: string,
   after: string | undefined,
 ): Promise<{ kvs?: readonly Entry[]; more?: boolean; count?: string }> {
@@ -98,7 +98,12 @@ export function fetchPage(
     after === undefined
       ? {}
       : { key: base64FromBytes(Uint8Array.of(...bytesFromBase64(after), 0)) };
-  return ask("kv/range", { ...rangeOf(prefix), ...from, limit: pageSize });
+  try {
+    return await ask("kv/range", { ...rangeOf(prefix), ...from, limit: pageSize });
+  } catch (error) {
+    if (!(error instanceof Error) || error.message !== "permission denied") throw error;
+    throw new Error("Permission denied. Enter a prefix that your user may read.", { cause: error });
+  }
 }
 
 /** Writes, or without a value deletes, only if the key is still as the visitor saw it. */

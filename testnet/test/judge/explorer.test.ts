@@ -405,7 +405,7 @@ function data(): void {
     await visitor.audit("sign-in");
     await visitor.types("Password", "hers");
     await visitor.presses("Sign in");
-    await visitor.sees("Permission denied");
+    await visitor.sees("Permission denied. Enter a prefix");
     await visitor.open("data/%2Fapp%2F");
     await visitor.presses("New key");
     await visitor.types("Key", "/app/mine");

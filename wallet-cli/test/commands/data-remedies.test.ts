@@ -24,6 +24,17 @@ describe("a refusal of the data port", () => {
     }
   });
 
+  it("names the permissions that a command needs, when one is denied", () => {
+    const needs = "readwrite on /actors/";
+    const denied = explained(refusal("permission denied"), needs);
+    assert.equal(denied.code, "RPC_REFUSED");
+    assert.match(denied.message, /^etcdserver: permission denied.*needs readwrite on \/actors\//);
+    assert.doesNotMatch(
+      explained(refusal("mvcc: database space exceeded"), needs).message,
+      /needs/,
+    );
+  });
+
   it("stays as it is where no remedy is known", () => {
     const error = refusal("permission denied");
     assert.equal(explained(error), error);

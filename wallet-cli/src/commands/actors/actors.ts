@@ -45,7 +45,7 @@ async function onActors(
   try {
     await work({ store, layout, client });
   } catch (error) {
-    throw explained(error);
+    throw explained(error, `readwrite on ${plain(layout.prefix)}`);
   } finally {
     client.close();
     store.close();

@@ -35,6 +35,8 @@ export async function onNode<Value>(
   context: Context,
   options: {
     readonly place: DataPlace;
+    /** The permissions to name if one is denied. */
+    readonly needs?: string;
     readonly work: (node: DataNode, connection: Connection) => Promise<Value>;
   },
 ): Promise<Value> {
@@ -54,7 +56,7 @@ export async function onNode<Value>(
     if (user !== undefined) await connection.node.signIn(user);
     return await work(connection.node, connection);
   } catch (error) {
-    throw explained(error);
+    throw explained(error, options.needs);
   } finally {
     connection.node.close();
   }

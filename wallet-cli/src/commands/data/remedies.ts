@@ -21,13 +21,17 @@ const remedies = new Map([
   ["transaction is not in doubt", "`pyralog cluster in-doubt` lists those that are"],
 ]);
 
-export function explained(error: unknown): unknown {
+/** @param needs the permissions of a command that uses keys which its arguments do not name */
+export function explained(error: unknown, needs?: string): unknown {
   if (!(error instanceof ChainError)) return error;
   const { code, message, facts } = error;
   if (message.includes("user name is empty")) {
     return usage("the cluster has users; name one with --user NAME");
   }
-  const remedy = [...remedies].find(([refusal]) => message.includes(refusal))?.[1];
+  const remedy =
+    needs !== undefined && message.includes("permission denied")
+      ? `The user needs ${needs}: see \`etcdctl role grant-permission --prefix\``
+      : [...remedies].find(([refusal]) => message.includes(refusal))?.[1];
   if (remedy === undefined) return error;
   return new ChainError({ code, message: `${message}. ${remedy}`, facts, cause: error });
 }

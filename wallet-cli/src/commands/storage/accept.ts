@@ -23,6 +23,7 @@ import {
   dealIdFrom,
   fetchDeal,
   secondsText,
+  storagePermission,
   type Deal,
 } from "./deals.ts";
 import { download, fetchPart, publicUrl, undoneOnFailure, upload } from "./transfer.ts";
@@ -72,7 +73,11 @@ export async function acceptDeal(context: Context, words: AcceptWords): Promise<
       };
       return undoneOnFailure(store, { connection, prefixes: [prefix], isWanted });
     };
-    return onNode(context, { place, work: (_, connection) => work(connection) });
+    return onNode(context, {
+      place,
+      needs: storagePermission,
+      work: (_, connection) => work(connection),
+    });
   });
   if (found === undefined) return;
   context.output.answer({

@@ -1,6 +1,6 @@
 /** What the storage commands share: deals from the chain, and their amounts. */
 import type { Any, Message } from "@pyralog/chain/codec";
-import { storageWires } from "@pyralog/chain/modules";
+import { storagePrefix, storageWires } from "@pyralog/chain/modules";
 import { allPages, queryApp, type Chain } from "#client";
 import { loadDevPassword, type SecretPart } from "#keystore";
 import { bothFromAmount } from "#render";
@@ -11,6 +11,8 @@ import type { DataPlace } from "../data/on-node.ts";
 export type Deal = storageWires.Deal;
 
 const { queryWires } = storageWires;
+
+export const storagePermission = `readwrite on ${storagePrefix}`;
 
 export function dealIdFrom(text: string): bigint {
   if (/^[1-9]\d{0,17}$/.test(text)) return BigInt(text);

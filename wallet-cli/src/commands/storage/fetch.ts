@@ -13,7 +13,7 @@ import { readPages } from "../data/read-pages.ts";
 import { RecordWriter } from "../data/record-writer.ts";
 import { actorOf } from "../tx/act.ts";
 import { Archive, secretsOf } from "./archive.ts";
-import { dealIdFrom, fetchDeal } from "./deals.ts";
+import { dealIdFrom, fetchDeal, storagePermission } from "./deals.ts";
 import { download, putKey } from "./transfer.ts";
 
 export interface FetchWords extends DataPlace {
@@ -59,11 +59,15 @@ export async function fetchReplica(context: Context, words: FetchWords): Promise
       if (hasDealEnded(deal)) return total;
       // A cluster that replaces a lost one takes over the audits.
       await putKey(connection, { key: storageKeys.seed(terms), value: seed }).catch(() => {
-        context.output.say(`Warning: ${storageKeys.seed(terms)} was not written; audits need it.`);
+        context.output.say(
+          `Warning: ${storageKeys.seed(terms)} was not written; audits need it. ` +
+            `Fetch again, as a user with ${storagePermission}.`,
+        );
       });
       return total;
     };
-    const total = await onNode(context, { place: words, work });
+    const needs = `readwrite on "${plain(prefix)}"`;
+    const total = await onNode(context, { place: words, needs, work });
     const done = dryRun ? "verified, and not restored (--dry-run)," : "verified and restored";
     context.output.answer({
       json: { id: Number(id), prefix, records: total, dryRun },

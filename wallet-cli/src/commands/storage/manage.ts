@@ -22,6 +22,7 @@ import {
   fetchDeal,
   fetchDeals,
   secondsText,
+  storagePermission,
   type Deal,
 } from "./deals.ts";
 import { deleteKeys } from "./transfer.ts";
@@ -138,6 +139,7 @@ export async function cleanDeals(context: Context, place: DataPlace): Promise<vo
   let deleted = 0;
   await onNode(context, {
     place,
+    needs: storagePermission,
     async work(_, connection) {
       for (const prefix of prefixes) deleted += await deleteKeys(connection, prefix);
     },

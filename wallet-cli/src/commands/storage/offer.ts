@@ -22,7 +22,7 @@ import { findOperator } from "../stake/find-operator.ts";
 import { act, actorOf, type Actor } from "../tx/act.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
 import { Archive, secretsOf, type DealSecrets } from "./archive.ts";
-import { anyOf, assertWaitsForBlock, coinOf } from "./deals.ts";
+import { anyOf, assertWaitsForBlock, coinOf, storagePermission } from "./deals.ts";
 import { fetchPart, indexOf, publicUrl, putKey, undoneOnFailure, upload } from "./transfer.ts";
 
 export interface OfferWords extends DataPlace {
@@ -69,6 +69,7 @@ export async function offerDeal(context: Context, words: OfferWords): Promise<vo
   await Archive.use((archive) =>
     onNode(context, {
       place: words,
+      needs: `read on "${plain(words.prefix)}" and ${storagePermission}`,
       work: (_, connection) => offer(context, { ...draft, connection, archive }),
     }),
   );
@@ -122,7 +123,7 @@ async function offer(context: Context, draft: Draft): Promise<void> {
       actor,
       messages: [anyOf(storageWires.offerWire, { terms })],
       spent: [coinOf(terms.pay, actor.chain)],
-      shown: "the terms, the size and the URL; no key or value",
+      shown: "the terms, the size (but no key or value), the URL",
       isAnsweredLater: true,
     });
   };
