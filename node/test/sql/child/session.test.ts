@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import { etcd } from "@pyralog/chain/codec";
+import { describe, it } from "mocha";
+import { Session } from "../../../src/sql/child/session.ts";
+
+const open = (query) =>
+  Session.open({ kind: "query", query, memoryBytesMax: 2 ** 28, resultBytesMax: 2 ** 12 });
+
+/** Every prefix has these values. */
+async function answer(query, values = []) {
+  const session = await open(query);
+  const kvs = values.map((value, at) => ({
+    ...etcd.keyValueWire.empty(),
+    key: Buffer.from(`k${at}`),
+    value: Buffer.from(value),
+    createRevision: 2n,
+    modRevision: 2n ** 40n + BigInt(at),
+  }));
+  const page = etcd.rangeResponseWire.encode({ ...etcd.rangeResponseWire.empty(), kvs });
+  for (const prefix of session.prefixes.keys()) session.append(prefix, page);
+  const { columns, rows } = etcd.sqlResponseWire.decode(await session.run());
+  return { columns: columns.map(({ name }) => name), rows: rows.map((row) => JSON.parse(row)) };
+}
+
+describe("a query's DuckDB", () => {
+  it("gives fields as exact columns, and NULL for values that are not JSON objects", async () => {
+    const first = '{"n":9007199254740993,"d":0.10,"key":"k","N":true,"it\'s \\"a\\"":{"x":1}}';
+    const values = [first, "text", "", "[1]", Uint8Array.of(0xff, 0x5c, 0x41)];
+    const { columns, rows } = await answer("from records('')", values);
+    const own = ["key", "value", "create_revision", "mod_revision"];
+    assert.deepEqual(columns, [...own, "n", "d", "key_1", "N_1", 'it\'s "a"']);
+    const fields = ["9007199254740993", "0.10", "k", true, '{"x":1}'];
+    assert.deepEqual(rows[0], ["k0", first, "2", "1099511627776", ...fields]);
+    assert.deepEqual(
+      rows.slice(1).map(([, value, , , ...rest]) => [value, ...new Set(rest)]),
+      ["text", "", "[1]", String.raw`\xFF\x5CA`].map((value) => [value, null]),
+    );
+  });
+
+  it("finds prefixes wherever the parser does, and nowhere else", async () => {
+    const { prefixes } = await open(`
+      with a as (from RECORDS('/it''s/')) -- records('/comment/')
+      select 'records(''/text/'')', (select count(*) from "records"($$/é/$$))
+      from a join records('/A/') using (key) union all select key, 1 from records('/a/')`);
+    assert.deepEqual(new Set(prefixes), new Set(["/it's/", "/é/", "/A/", "/a/"]));
+  });
+
+  for (const [query, message] of [
+    ["selec 1", /syntax error/],
+    ["", /one SELECT/],
+    ["select 1; select 2", /one SELECT/],
+    ["create table t as select 1", /one SELECT/],
+    ["load json", /one SELECT/],
+    ["with t as (delete from t returning 1) from t", /one SELECT/],
+    [`from read_text('${import.meta.filename}')`, /read_text\(\) is not allowed/],
+    [`from '${import.meta.dirname}/../../../package.json'`, /disabled/],
+    ["from records('/a' || '/')", /one prefix in single quotes/],
+    ["select total from records('/a/')", /records\('\/a\/'\) has no records/],
+    ["select if(range < 500000, 1, error('late')) from range(600000)", /late/],
+    ["from range(10000)", /result too large/],
+  ]) {
+    it(`refuses with ${message.source}: ${query.split("'")[0]}`, () =>
+      assert.rejects(answer(query), { message }));
+  }
+});
