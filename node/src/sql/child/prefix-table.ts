@@ -1,27 +1,23 @@
-/** The records of one prefix: a table of keys and values, and a view that adds their fields. */
-import { isUtf8 } from "node:buffer";
+/** The records of one prefix: a table of pages, and a view that adds their fields. */
 import type * as DuckDb from "@duckdb/node-api";
 import { sqlLimits } from "../limits.ts";
 import { SqlError } from "../sql-error.ts";
 import { FieldTypes } from "./field-types.ts";
-import { RecordCursor } from "./record-cursor.ts";
+import { columnsOf, pageColumns, rowsQuery } from "./page-columns.ts";
 import { viewQuery } from "./view-query.ts";
 
 interface Parts {
-  readonly duckDb: typeof DuckDb;
   readonly connection: DuckDb.DuckDBConnection;
   readonly prefix: string;
   readonly query: string;
 }
 
-/** Revisions are safe integers, and a DOUBLE is appended without a bigint. */
-const columns = "key varchar, value varchar, created double, modified double, is_object boolean";
-/** DuckDB's vector size. */
-const chunkRowsMax = 2048;
+const pagesPerFlush = 32;
 
 export class PrefixTable {
   readonly prefix: string;
   isEmpty = true;
+  #pages = 0;
   readonly #parts: Parts;
   readonly #appender: DuckDb.DuckDBAppender;
   readonly #fields: FieldTypes;
@@ -38,13 +34,18 @@ export class PrefixTable {
 
   static async create(parts: Parts): Promise<PrefixTable> {
     const table = `stored_${hexOf(parts.prefix)}`;
-    await parts.connection.run(`create table ${table} (${columns})`);
+    await parts.connection.run(`create table ${table} (${pageColumns})`);
     return new PrefixTable(parts, await parts.connection.createAppender(table));
   }
 
   append(page: Uint8Array): void {
-    const cursor = new RecordCursor(page);
-    while (this.#appendChunk(cursor) === chunkRowsMax);
+    const columns = columnsOf(page, this.#fields);
+    if (columns === undefined) return;
+    for (const column of columns) this.#appender.appendVarchar(column);
+    this.#appender.endRow();
+    // The appender would hold thousands of rows, and each is a page.
+    if (++this.#pages % pagesPerFlush === 0) this.#appender.flushSync();
+    this.isEmpty = false;
   }
 
   /** Creates the view that `records(prefix)` reads. @throws SqlError */
@@ -55,52 +56,14 @@ export class PrefixTable {
       throw new SqlError("SQL_INVALID", `${many}; name the columns instead of *`);
     }
     const hex = hexOf(this.prefix);
-    const view = viewQuery(`stored_${hex}`, { fields: this.#fields.all, isNamed: this.#isNamed });
+    const view = viewQuery(rowsQuery(`stored_${hex}`), {
+      fields: this.#fields.all,
+      isNamed: this.#isNamed,
+    });
     await this.#parts.connection.run(`create view records_${hex} as ${view}`);
-  }
-
-  /** Returns the number of rows. A chunk costs a third of the native calls that its rows would. */
-  #appendChunk(cursor: RecordCursor): number {
-    const { DuckDBDataChunk, VARCHAR, DOUBLE, BOOLEAN } = this.#parts.duckDb;
-    const { bytes, key, value } = cursor;
-    const keys: string[] = [];
-    const values: string[] = [];
-    const created: number[] = [];
-    const modified: number[] = [];
-    const areObjects: boolean[] = [];
-    while (keys.length < chunkRowsMax && cursor.next()) {
-      const text = textIn(bytes, value);
-      keys.push(textIn(bytes, key) ?? escaped(bytes.subarray(key.start, key.end)));
-      values.push(text ?? escaped(bytes.subarray(value.start, value.end)));
-      created.push(cursor.createRevision);
-      modified.push(cursor.modRevision);
-      areObjects.push(text !== undefined && this.#fields.observe(bytes, value));
-    }
-    if (keys.length === 0) return 0;
-    const chunk = DuckDBDataChunk.create([VARCHAR, VARCHAR, DOUBLE, DOUBLE, BOOLEAN], keys.length);
-    chunk.setColumns([keys, values, created, modified, areObjects]);
-    this.#appender.appendDataChunk(chunk);
-    // The garbage collector does not see the memory of the chunk's strings.
-    chunk.reset();
-    this.isEmpty = false;
-    return keys.length;
   }
 }
 
 function hexOf(prefix: string): string {
   return Buffer.from(prefix).toString("hex");
-}
-
-/** Undefined for bytes that are not UTF-8. */
-function textIn(bytes: Buffer, { start, end }: RecordCursor["key"]): string | undefined {
-  const text = bytes.toString(undefined, start, end);
-  return !text.includes("\uFFFD") || isUtf8(bytes.subarray(start, end)) ? text : undefined;
-}
-
-/** DuckDB's notation of a BLOB, so that a cast to BLOB gives the bytes back. */
-function escaped(bytes: Buffer): string {
-  const hex = (byte: string): string => byte.charCodeAt(0).toString(16).toUpperCase();
-  return bytes
-    .toString("latin1")
-    .replaceAll(/[^ -[\]-~]/g, (byte) => `\\x${hex(byte).padStart(2, "0")}`);
 }

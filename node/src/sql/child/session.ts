@@ -48,7 +48,7 @@ export class Session {
     const { prefixes, hasStar } = statementFrom(String(tree));
     const tables: PrefixTable[] = [];
     for (const prefix of prefixes) {
-      tables.push(await PrefixTable.create({ duckDb, connection, prefix, query: order.query }));
+      tables.push(await PrefixTable.create({ connection, prefix, query: order.query }));
     }
     return new Session({ duckDb, connection, order, tables, hasStar });
   }

@@ -33,7 +33,7 @@ export function viewQuery(
     );
     return `, json_transform(if(is_object, value, null), ${literal(structure)}) as ${group}`;
   });
-  return `select key, value, created::bigint as create_revision, modified::bigint as mod_revision
+  return `select key, value, created as create_revision, modified as mod_revision
     ${columns.join("")} from (select * ${extracted.join("")} from ${table})`;
 }
 

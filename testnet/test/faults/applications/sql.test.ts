@@ -10,7 +10,7 @@ import { connectData } from "../../../../wallet-cli/src/library/client.ts";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const wallet = fileURLToPath(new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url));
-const limits = { PYRALOG_SQL_TIMEOUT: "8s", PYRALOG_SQL_MAX_MEMORY_MIB: "400" };
+const limits = ["sql.timeout=8s", "sql.max_memory_mib=400"];
 const report = `
   select c.name, count(*), sum(o.total * 100)::hugeint, sum(o.serial)
   from records('/orders/') o join records('/customers/') c on c.id = o.customer
@@ -32,9 +32,9 @@ describe("SQL on a node", function () {
   let writes = 0;
 
   before(async () => {
-    Object.assign(process.env, limits);
     network = await startLocalNetwork({ home, clusters: 1 });
-    for (const name of Object.keys(limits)) delete process.env[name];
+    assert.equal(network.pyralogd(0, "config", "set", ...limits).status, 0);
+    assert.equal(network.testnet("restart", "c0n0").status, 0);
     [node] = network.ready.clusters[0].nodes;
     etcd = new Etcd3({ hosts: node.etcd });
     data = await connectData({ endpoints: [node.etcd] });
@@ -51,7 +51,10 @@ describe("SQL on a node", function () {
   async function write() {
     const count = writes++;
     await data.put(`/orders/${count % 400}`, anOrder(count));
-    await data.put(`/customers/${count % 5}`, JSON.stringify({ id: count % 5, name: `n${count % 7}` }));
+    await data.put(
+      `/customers/${count % 5}`,
+      JSON.stringify({ id: count % 5, name: `n${count % 7}` }),
+    );
     if (count % 3 === 0) await data.delete(`/orders/${(count * 7) % 400}`);
   }
 
@@ -69,12 +72,15 @@ describe("SQL on a node", function () {
       Object.values(await etcd.getAll().prefix(prefix).revision(String(revision)).strings())
         .filter((text) => text.startsWith("{"))
         .map((text) => JSON.parse(text, (_name, value, { source }) => source ?? value));
-    const names = new Map((await read("/customers/")).map(({ id, name }) => [id, JSON.parse(name)]));
+    const names = new Map(
+      (await read("/customers/")).map(({ id, name }) => [id, JSON.parse(name)]),
+    );
     const groups = Map.groupBy(await read("/orders/"), ({ customer }) => names.get(customer));
     return [...groups.keys()]
       .toSorted((a, b) => a.localeCompare(b))
       .map((name) => {
-        const sum = (term) => groups.get(name).reduce((total, one) => total + BigInt(term(one)), 0n);
+        const sum = (term) =>
+          groups.get(name).reduce((total, one) => total + BigInt(term(one)), 0n);
         const cents = sum(({ total }) => total.replace(".", ""));
         return [name, sum(() => 1), cents, sum(({ serial }) => serial)];
       });
@@ -126,7 +132,9 @@ describe("SQL on a node", function () {
     const user = { name: "sam", password: "secret" };
     const sam = await connectData({ endpoints: [node.etcd], user });
     try {
-      assert.deepEqual((await sam.sql("select count(*) > 0 from records('/orders/')")).rows, [[true]]);
+      assert.deepEqual((await sam.sql("select count(*) > 0 from records('/orders/')")).rows, [
+        [true],
+      ]);
       await assert.rejects(sam.sql(report), { message: /permission denied/ });
       await assert.rejects(sam.sql("from records('/orders')"), { message: /permission denied/ });
     } finally {

@@ -28,7 +28,8 @@ describe("the snapshot of a query", () => {
       await c0.backend.propose({ compaction: { revision: header.revision, physical: false } });
       for (let step = 0; step < 10; step++) c0.backend.machine.clean(1000);
       assert.deepEqual([await records(snapshot, 0), await records(snapshot, 1)], [written, []]);
-      const at = (revision) => open(c0, { prefixes: ["/a/"], revisions: [{ shard: "", revision }] });
+      const at = (revision) =>
+        open(c0, { prefixes: ["/a/"], revisions: [{ shard: "", revision }] });
       await assert.rejects(at(2n), { code: "REVISION_COMPACTED" });
       await assert.rejects(at(9999n), { code: "REVISION_FUTURE" });
     }),

@@ -36,7 +36,9 @@ describe("the SQL service", () => {
   it("needs a user there once it is on", async () => {
     const query = service({ host: outside, access: "on" });
     await assert.rejects(query("select 1"), { reason: "SQL_DISABLED", message: /needs a user/ });
-    await backend.propose({ authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name: "root" } });
+    await backend.propose({
+      authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name: "root" },
+    });
     await backend.propose({ authRoleAdd: { name: "root" } });
     await backend.propose({ authUserGrantRole: { user: "root", role: "root" } });
     await backend.propose({ authEnable: {} });
