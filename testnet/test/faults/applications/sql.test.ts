@@ -37,7 +37,9 @@ describe("SQL on a node", function () {
     assert.equal(network.testnet("restart", "c0n0").status, 0);
     [node] = network.ready.clusters[0].nodes;
     etcd = new Etcd3({ hosts: node.etcd });
-    data = await connectData({ endpoints: [node.etcd] });
+    while (data === undefined) {
+      data = await connectData({ endpoints: [node.etcd] }).catch(() => sleep(100));
+    }
     await Promise.all(Array.from({ length: 300 }, write));
   });
 
