@@ -1,4 +1,4 @@
-/** One query's process, as the node sees it. DuckDB's limits are soft, so these end with SIGKILL. */
+/** One query's process, as the node sees it. DuckDB's limits are soft, so the node kills it. */
 import { fork, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { SqlConfig } from "#config";

@@ -10,8 +10,8 @@ const [quote, backslash, comma, colon] = [0x22, 0x5c, 0x2c, 0x3a];
 const [openBrace, closeBrace, openBracket, closeBracket] = [0x7b, 0x7d, 0x5b, 0x5d];
 const [plus, minus, point, zero, nine, smallE] = [0x2b, 0x2d, 0x2e, 0x30, 0x39, 0x65];
 /** DuckDB refuses a surrogate without its partner. */
-const escape =
-  /^\\(?:["\\/bfnrt]|u(?:[dD][89abAB]\p{AHex}{2}\\u[dD][c-fC-F]\p{AHex}{2}|(?![dD][89a-fA-F])\p{AHex}{4}))/u;
+const escape = /^\\(?:["\\/bfnrt]|u(?![dD][89a-fA-F])\p{AHex}{4})/u;
+const surrogates = /^\\u[dD][89abAB]\p{AHex}{2}\\u[dD][c-fC-F]\p{AHex}{2}/u;
 const escapeBytesMax = 12;
 
 export class JsonSpans {
@@ -97,7 +97,8 @@ export class JsonSpans {
       if (byte === quote) return at + 1;
       if (byte < 0x20) return failed;
       if (byte !== backslash) continue;
-      const found = escape.exec(bytes.toString("latin1", at, Math.min(end, at + escapeBytesMax)));
+      const text = bytes.toString("latin1", at, Math.min(end, at + escapeBytesMax));
+      const found = escape.exec(text) ?? surrogates.exec(text);
       if (found === null) return failed;
       at += found[0].length - 1;
     }

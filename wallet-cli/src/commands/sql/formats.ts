@@ -32,7 +32,8 @@ export function csvFromResult({ columns, types, rows }: Result): string {
   const cellFrom = (cell: JsonValue, at: number): string => {
     if (cell === null) return "";
     const text = textOf(cell);
-    const isSafe = types[at] === "BOOLEAN" || (areNumeric[at] === true && !text.endsWith("Infinity"));
+    const isNumber = areNumeric[at] === true && !text.endsWith("Infinity");
+    const isSafe = types[at] === "BOOLEAN" || isNumber;
     return isSafe ? text : quoted(asSpreadsheetText(text));
   };
   const head = columns.map((name) => quoted(asSpreadsheetText(name)));

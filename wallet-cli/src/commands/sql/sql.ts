@@ -58,5 +58,6 @@ function summaryOf({ rows, revisions }: etcd.SqlResponse): string {
   if (first === undefined) return count;
   if (first.shard === "root" && others.length === 0)
     return `${count} at revision ${first.revision}`;
-  return `${count} at revisions ${revisions.map((one) => `${one.shard}=${one.revision}`).join(",")}`;
+  const named = revisions.map(({ shard, revision }) => `${shard}=${revision}`);
+  return `${count} at revisions ${named.join(",")}`;
 }
