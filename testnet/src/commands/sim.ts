@@ -5,7 +5,10 @@
  * members and clients.
  */
 import { Command, InvalidArgumentError } from "commander";
+import { engineNames, isEngineName, type EngineName } from "@pyralog/chain/consensus";
 import {
+  casesOf,
+  conformanceOptions,
   describeAcrossFailure,
   describeAcrossOptions,
   describeClusterFailure,
@@ -36,6 +39,9 @@ interface Arguments {
   readonly withoutKinds?: readonly FaultKind[];
   readonly without?: readonly number[];
   readonly shields?: boolean;
+  readonly consensus?: EngineName;
+  readonly case?: string;
+  readonly seeds?: number;
   readonly cluster: boolean;
   readonly across: boolean;
   readonly failover: boolean;
@@ -76,6 +82,11 @@ function kindsFrom(text: string): readonly FaultKind[] {
   });
 }
 
+function engineFrom(name: string): EngineName {
+  if (isEngineName(name)) return name;
+  throw new InvalidArgumentError(`write one of ${engineNames.join(", ")}`);
+}
+
 function numbersFrom(text: string): readonly number[] {
   return text.split(",").map(whole);
 }
@@ -90,6 +101,9 @@ const command = new Command("npm run sim --")
   .option("--without-kinds <names>", "leave out classes of faults", kindsFrom)
   .option("--without <numbers>", "leave out single faults", numbersFrom)
   .option("--shields", "people pay in private, whatever the seed draws")
+  .option("--consensus <name>", "run the conformance suite of this engine", engineFrom)
+  .option("--case <name>", "with --consensus: only this case")
+  .option("--seeds <n>", "with --consensus: so many seeds of each case (default: 1)", atLeastOne)
   .option("--cluster", "run one cluster's members instead, and check all they answer", false)
   .option("--across", "run several clusters that pay one another through a chain", false)
   .option("--failover", "run a cluster whose members take turns as one validator", false)
@@ -107,15 +121,40 @@ const {
   minimise: isToMinimise,
   verbose,
   splits,
+  consensus,
+  case: onlyCase,
+  seeds,
   ...fixed
 } = command.opts<Arguments>();
 const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const tally = new Tally();
-if (isFailover) await runFailover();
+if (consensus !== undefined) await runConformance(consensus);
+else if ((onlyCase ?? seeds) !== undefined)
+  command.error("error: --case and --seeds need --consensus");
+else if (isFailover) await runFailover();
 else if (isAcross) await runAcross();
 else if (isCluster) await runCluster();
 else if (splits !== undefined) command.error("error: --splits needs --cluster");
 else await runNetworks();
+
+async function runConformance(engine: EngineName): Promise<void> {
+  if (isCluster || isAcross || isFailover || isToMinimise || hours > 0 || splits !== undefined) {
+    command.error("error: --consensus runs networks by --case, --seed and --seeds");
+  }
+  const names = casesOf(engine).filter((name) => name === (onlyCase ?? name));
+  if (names.length === 0) command.error(`error: write one of ${casesOf(engine).join(", ")}`);
+  for (const name of names) {
+    for (let next = seed; next < seed + (seeds ?? 1); next++) {
+      const options = conformanceOptions({ engine, name, seed: next }, fixed);
+      const result = await runSeed(options, verbose ? print : undefined);
+      tally.add(reportOf(result));
+      print(`${engine} ${name} ${next}: ${result.heights} heights, ${result.txs} transactions`);
+      if (result.violation !== undefined) print(describeFailure(result));
+    }
+  }
+  print(`sim: ${tally.seeds} seeds, ${tally.violations} violations`);
+  process.exitCode = tally.violations > 0 ? 1 : 0;
+}
 
 async function runCluster(): Promise<void> {
   const { faultyMs, ...others } = fixed;

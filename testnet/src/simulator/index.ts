@@ -45,3 +45,4 @@ export { runSeed } from "./run-seed.ts";
 export { describeFailure, type SeedResult } from "./seed-result.ts";
 export { minimise } from "./minimise.ts";
 export { reportOf, Tally, type SeedReport } from "./tally.ts";
+export { casesOf, conformanceOptions, type ConformanceCase } from "./conformance/cases.ts";

@@ -1,11 +1,16 @@
 /** What one seed draws: how many nodes, how they are linked, and what happens to them. */
 import { createPrng, type Prng } from "@pyralog/chain/base";
+import type { EngineName } from "@pyralog/chain/consensus";
 import { describeByzantine, drawByzantine, type ByzantineOptions } from "./byzantine/index.ts";
 import { faultKinds, isMembership, type FaultKind } from "./faults/fault-table.ts";
 import type { SimTimeouts } from "./timeouts.ts";
 
 export interface SeedOptions {
   readonly seed: number;
+  /** Tendermint by default. */
+  readonly engine?: EngineName;
+  /** The case of the conformance suite that these options are. */
+  readonly conformance?: string;
   /** Validators at the beginning, and nodes that only follow until they become some. */
   readonly nodes: number;
   readonly followers: number;

@@ -4,36 +4,28 @@
  * gone on together; and the same again, as often as the options say.
  */
 import { loadEvm } from "@pyralog/contracts";
-import { sha256, type Crypto } from "@pyralog/chain/crypto";
-import type { GenesisDocument } from "@pyralog/chain/types";
+import { sha256 } from "@pyralog/chain/crypto";
 import { violation } from "#checkers";
 import type { ByzantineKind } from "./byzantine/index.ts";
 import { compareHeight, compareStates } from "./compare-nodes.ts";
+import { runEpilogue } from "./conformance/epilogues.ts";
 import { SimContracts } from "./contracts/index.ts";
 import { Faults, isStranger } from "./faults/index.ts";
-import { addressesOf, membersOf, type Member } from "./members.ts";
+import { addressesOf, epochNs, genesisOf, membersOf, type Member } from "./members.ts";
 import { measuresOf } from "./node-contents.ts";
 import type { SeedOptions } from "./options.ts";
 import { SimWorld } from "./ports/index.ts";
 import type { SeedResult } from "./seed-result.ts";
 import { createRealCrypto, createSimCrypto } from "./sim-crypto.ts";
-import {
-  simAccounts,
-  simGenesis,
-  simOperators,
-  type SimAccount,
-  type SimOperator,
-} from "./sim-genesis.ts";
+import { simAccounts, simOperators } from "./sim-genesis.ts";
 import { SimLoad } from "./sim-load.ts";
 import { SimNode, type SimNodeOptions } from "./sim-node.ts";
 import { SimPool } from "./shielded/index.ts";
 import { SimOperators } from "./sim-operators.ts";
 import { SimStakes } from "./sim-stakes.ts";
-import { doubtfulFirst, faultyMax, strongOf, turned, weakOf } from "./trust.ts";
+import { doubtfulFirst, faultyMax, strongOf, turned } from "./trust.ts";
 import { Watchers, type Decided } from "./watchers.ts";
 
-/** 2026-01-01T00:00:00Z. */
-const epochNs = 1_767_225_600_000_000_000n;
 const accountsCount = 8;
 /** Of their own, for who pays in private, and for who uses contracts. */
 const poolAccountsCount = 3;
@@ -58,6 +50,8 @@ class SeedRun {
   readonly #watchers: Watchers;
   readonly #lies = new Map<ByzantineKind, number>();
   readonly #nodes: readonly SimNode[];
+  /** All but a late joiner. */
+  readonly #early: readonly SimNode[];
   readonly #honest: readonly SimNode[];
   readonly #load: SimLoad;
   readonly #faults: Faults;
@@ -98,7 +92,8 @@ class SeedRun {
       this.#pool = new SimPool({ accounts: own, crypto, prng: this.#world.prng.fork(), sent });
     }
     this.#nodes = this.#createNodes({ genesis, crypto });
-    this.#honest = this.#nodes.filter(({ isHonest }) => isHonest);
+    this.#early = options.conformance === "late-joiner" ? this.#nodes.slice(0, -1) : this.#nodes;
+    this.#honest = this.#early.filter(({ isHonest }) => isHonest);
     const prng = this.#world.prng.fork();
     const strong = strongOf(options);
     const trusted = operators.filter((_, index) => strong.includes(index));
@@ -157,7 +152,7 @@ class SeedRun {
     // Loading takes real time, which would let simulated time advance by chance.
     if (this.#contracts !== undefined) await loadEvm();
     const { cycles, faultyMs, calmMs } = this.#options;
-    for (const node of this.#nodes) node.boot();
+    for (const node of this.#early) node.boot();
     for (const _ of this.#options.byzantine.twins) this.#lied("twins");
     this.#sendOften();
     this.#measureOften();
@@ -171,6 +166,14 @@ class SeedRun {
       if (this.#violation === undefined) await this.#compare();
       await this.#goOn(calmMs);
     }
+    await runEpilogue({
+      options: this.#options,
+      world: this.#world,
+      nodes: this.#nodes,
+      watchers: this.#watchers,
+      operators: this.#operators,
+      isBroken: () => this.#violation !== undefined,
+    }).catch((error: unknown) => this.#break(error));
     return this.#result();
   }
 
@@ -275,7 +278,7 @@ class SeedRun {
     const guests = this.#nodes.slice(nodes, nodes + followers);
     return new Faults({
       world: this.#world,
-      nodes: this.#nodes,
+      nodes: this.#early,
       frail: frail.slice(0, faultyMax(options)),
       untrusted: untrusted.slice(0, faultyMax(options)),
       options,
@@ -327,7 +330,7 @@ class SeedRun {
 
   /** As a supervisor would: what a fault left behind may end a node after the fault is over. */
   #restartOften(): void {
-    if (this.#faults.isCalm) for (const node of this.#nodes) if (node.isDown) node.boot();
+    if (this.#faults.isCalm) for (const node of this.#early) if (node.isDown) node.boot();
     this.#world.at(this.#world.nowMs + restartEveryMs, () => this.#restartOften());
   }
 
@@ -347,20 +350,6 @@ class SeedRun {
   #break(error: unknown): void {
     this.#violation ??= error instanceof Error ? error : new Error(String(error));
   }
-}
-
-function genesisOf(
-  options: SeedOptions,
-  parts: {
-    readonly accounts: readonly SimAccount[];
-    readonly operators: readonly SimOperator[];
-    readonly crypto: Crypto;
-  },
-): GenesisDocument {
-  const { nodes, extendsVotes, stakes } = options;
-  const { operators, ...others } = parts;
-  const staked = stakes ? { stakes: { operators, weak: weakOf(options) } } : {};
-  return simGenesis({ ...others, ...staked, nodes, extendsVotes, timeNs: epochNs });
 }
 
 /** `n3` → 3 */

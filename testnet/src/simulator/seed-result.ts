@@ -58,7 +58,11 @@ export function describeFailure({ options, violation: found, simulatedMs }: Seed
 
 /** Names what differs from what the seed draws by itself. */
 function replayOf(options: SeedOptions): string {
-  const drawn = drawOptions(options.seed);
+  const { engine, conformance, seed } = options;
+  if (conformance !== undefined) {
+    return `npm run sim -- --consensus ${engine} --case ${conformance} --seed ${seed}`;
+  }
+  const drawn = drawOptions(seed);
   const flags = [
     ["--nodes", options.nodes, drawn.nodes],
     ["--cycles", options.cycles, drawn.cycles],

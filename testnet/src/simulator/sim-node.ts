@@ -1,6 +1,7 @@
 /** One validator in a simulated world: production's code on simulated ports, booted often. */
 import { inOrder, type Application } from "@pyralog/chain/abci";
 import { ChainError, equalBytes } from "@pyralog/chain/base";
+import { engineOf } from "@pyralog/chain/consensus";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { VersionedState } from "@pyralog/chain/merkle";
 import {
@@ -30,6 +31,7 @@ import { SignStore } from "@pyralog/node/validator/signer";
 import { StorageError } from "@pyralog/node/storage";
 import { Violation } from "#checkers";
 import { createLiarWire, type LiarOptions } from "./byzantine/index.ts";
+import { claims } from "./conformance/claims.ts";
 import { coinsOf, lastDecided, stakesOf } from "./node-contents.ts";
 import { fastTimeouts, type SimTimeouts } from "./timeouts.ts";
 import type { Crash, SimPorts, SimWorld, SparseBytes } from "./ports/index.ts";
@@ -102,6 +104,7 @@ export class SimNode {
   #isTrusted = true;
   #mayRefuse = false;
   #mayForget = false;
+  #isRetired = false;
   #refusals = 0;
 
   constructor(options: SimNodeOptions) {
@@ -148,6 +151,7 @@ export class SimNode {
   }
 
   boot(): void {
+    if (this.#isRetired) return;
     const boot = ++this.#boots;
     this.#node = undefined;
     void this.#open(boot).catch((error: unknown) => this.#failed(error, boot));
@@ -158,6 +162,12 @@ export class SimNode {
     this.#boots++;
     this.#node = undefined;
     this.#options.world.crash(this.name, how);
+  }
+
+  /** Stops it for good. */
+  retire(): void {
+    this.#isRetired = true;
+    this.crash("kill");
   }
 
   /** Ends this run of it at a point of persistence that the snare chooses. */
@@ -229,8 +239,8 @@ export class SimNode {
 
   /** The same ports, and a liar at the wire where this node is one. */
   #disguised(ports: SimPorts, boot: number): SimPorts {
-    const { world, crypto, liar } = this.#options;
-    if (liar === undefined) return ports;
+    const { world, crypto, liar, genesis } = this.#options;
+    if (liar === undefined || engineOf(genesis).create !== undefined) return ports;
     const wire = createLiarWire({
       ...liar,
       wire: ports.wire,
@@ -263,11 +273,16 @@ export class SimNode {
     const state = await loadState(tables.applicationTable, { versionsMax });
     const time = await loadBlockTime(tables.chainTable);
     const application = this.#applicationOf({ state, time });
+    const claim = claims[engineOf(genesis).name];
+    const prng = this.#options.liar?.prng;
     const node = await openNode({
+      wrapEngine: (engine, context) =>
+        prng === undefined ? engine : (claim.liar?.(engine, { context, prng }) ?? engine),
       ports: {
         ...ports,
         ...tables,
         metrics: noMetrics,
+        miner: claim.miner?.(ports),
         proofs: this.#options.proofs?.(ports.timers),
       },
       genesis,

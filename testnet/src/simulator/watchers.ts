@@ -145,6 +145,9 @@ export class Watchers {
       this.#countStake(decision);
       this.#seen(decision);
     }
+    // Other engines' proposals are opaque.
+    if (commit.certificate !== undefined)
+      this.validity.proposed({ height, blockHash: blockId.hash });
     const named = { node, height, blockHash: blockId.hash, txHashes: block.txs.map(txHash) };
     const { time, validatorsHash, nextValidatorsHash } = block.header;
     this.validity.decided({

@@ -1,5 +1,7 @@
 /** A bug that is planted in a copy of the sources, and what must find it there. */
+import type { EngineName } from "@pyralog/chain/consensus";
 import type {
+  ConformanceCase,
   FailoverFault,
   FixedAcrossOptions,
   FixedClusterOptions,
@@ -26,6 +28,13 @@ export const blindToOwnVotes: Edit = {
 export type Harness =
   /** Seeds of the simulator, with what they draw but for the options that are fixed. */
   | { readonly kind: "simulator"; readonly fixed: FixedOptions }
+  /** Seeds of one case of an engine's conformance suite. */
+  | {
+      readonly kind: "conformance";
+      readonly engine: EngineName;
+      readonly name: ConformanceCase;
+      readonly fixed?: FixedOptions;
+    }
   /** Seeds of a simulated cluster. */
   | { readonly kind: "cluster"; readonly fixed: FixedClusterOptions }
   /** Seeds of several simulated clusters that a chain joins. */

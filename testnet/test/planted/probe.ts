@@ -6,6 +6,7 @@
 import { text } from "node:stream/consumers";
 import { ChainError, createPrng } from "@pyralog/chain/base";
 import {
+  conformanceOptions,
   drawAcrossOptions,
   drawClusterOptions,
   drawOptions,
@@ -42,6 +43,8 @@ async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"
   switch (harness.kind) {
     case "simulator":
       return foundIn(await runSeed(drawOptions(seed, harness.fixed)));
+    case "conformance":
+      return foundIn(await runSeed(conformanceOptions({ ...harness, seed }, harness.fixed)));
     case "cluster":
       return foundIn(await runClusterSeed(drawClusterOptions(seed, harness.fixed)));
     case "across":

@@ -21,8 +21,8 @@ export const partitionFaults = {
   "N6-isolate": cutting((stage) => isolating(stage, pick(stage.prng, namesOf(stage)))),
   /** Whose turn it is, as somebody knows who runs. */
   "N6-proposer": cutting((stage) => {
-    const state = pick(stage.prng, stage.nodes)?.node?.consensus.roundState;
-    const proposer = stage.nodes.find((node) => state !== undefined && node.is(state.proposer));
+    const address = pick(stage.prng, stage.nodes)?.node?.consensus.status.leader;
+    const proposer = stage.nodes.find((node) => address !== undefined && node.is({ address }));
     return isolating(stage, proposer?.name);
   }),
   /** Each has two neighbours left. */

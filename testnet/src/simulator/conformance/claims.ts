@@ -1,0 +1,29 @@
+/** What each consensus engine claims to survive. The conformance suite holds it to that. */
+import type { Prng } from "@pyralog/chain/base";
+import type { Engine, EngineContext, EngineName } from "@pyralog/chain/consensus";
+import type { Miner } from "@pyralog/node/ports";
+import { faultKinds, type FaultKind } from "../faults/fault-table.ts";
+import type { FixedOptions } from "../options.ts";
+import type { SimPorts } from "../ports/index.ts";
+
+export interface Claim {
+  readonly faults: readonly FaultKind[];
+  /** It survives a validator whose key runs on two machines, and `liar` if there is one. */
+  readonly isByzantine: boolean;
+  /** In genesis. */
+  readonly params?: Readonly<Record<string, number>>;
+  /** Overrides for every case, such as a longer `healMsMax`. */
+  readonly fixed?: FixedOptions;
+  readonly miner?: (ports: SimPorts) => Miner;
+  /** Makes a Byzantine engine of a correct one. */
+  readonly liar?: (engine: Engine, tools: { context: EngineContext; prng: Prng }) => Engine;
+}
+
+/** The classes whose names begin with one of the prefixes, such as `N`, `C1-` or `T1-skew`. */
+function faults(...prefixes: readonly string[]): readonly FaultKind[] {
+  return faultKinds.filter((kind) => prefixes.some((prefix) => kind.startsWith(prefix)));
+}
+
+export const claims: Readonly<Record<EngineName, Claim>> = {
+  tendermint: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true },
+};
