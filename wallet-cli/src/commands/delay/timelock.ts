@@ -28,7 +28,7 @@ import { createGroup, elementBytes, slowPower, stepSquarings } from "./group.ts"
 import { assertFree, writeWhole } from "./new-file.ts";
 import { ProgressFile } from "./progress-file.ts";
 
-interface Files {
+export interface Files {
   readonly file: string;
   readonly to: string | undefined;
 }
