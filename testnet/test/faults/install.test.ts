@@ -73,6 +73,12 @@ describe("the installed package", function () {
     assert.match(balance, /1,000,001\.5 PYR/);
   });
 
+  it("answers SQL with its optional DuckDB", () => {
+    run(folder, "npx", "--no", "pyralog", "data", "put", "/orders/1", '{"total":0.10}');
+    const query = "select sum(total) from records('/orders/')";
+    assert.match(run(folder, "npx", "--no", "pyralog", "sql", query, "--json"), /\[\["0\.10"\]\]/);
+  });
+
   it("serves the explorer's built page", async () => {
     const page = await (await fetch(explorer)).text();
     const [script] = /assets\/[\w-]+\.js/.exec(page) ?? assert.fail(page);

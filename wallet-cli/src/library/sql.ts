@@ -30,7 +30,9 @@ export async function sqlAt(
   const areWide = types.map((type) => wideInteger.test(type));
   const rowFrom = (json: string): readonly unknown[] => {
     const cells: readonly unknown[] = JSON.parse(json);
-    return cells.map((cell, at) => (areWide[at] && typeof cell === "string" ? BigInt(cell) : cell));
+    return cells.map((cell, at) =>
+      areWide[at] === true && typeof cell === "string" ? BigInt(cell) : cell,
+    );
   };
   return {
     columns: response.columns.map(({ name }) => name),

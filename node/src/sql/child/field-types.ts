@@ -113,10 +113,12 @@ class Field {
     this.#integerDigits = Math.max(this.#integerDigits, digits);
     this.#scale = Math.max(this.#scale, (point < 0 ? 0 : last - point - 1) - exponent);
     if (point >= 0 || last < end) this.#isInteger = false;
-    else if (digits > int64Digits) this.#isInt64 = false;
-    else if (digits === int64Digits) {
-      const integer = BigInt(bytes.toString("latin1", start, end));
-      this.#isInt64 &&= BigInt.asIntN(64, integer) === integer;
-    }
+    else if (digits >= int64Digits) this.#observeLong(bytes.toString("latin1", start, end));
+  }
+
+  #observeLong(integer: string): void {
+    // A value may have a million digits, which BigInt would take long to parse.
+    const isShort = integer.length <= int64Digits + 1;
+    this.#isInt64 &&= isShort && BigInt.asIntN(64, BigInt(integer)) === BigInt(integer);
   }
 }

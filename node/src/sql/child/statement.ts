@@ -13,21 +13,25 @@ type Tree = Readonly<Record<string, unknown>>;
 /** Others read files, change settings, or run SQL that this check has not seen. */
 const tableFunctions = ["records", "range", "generate_series", "unnest", "json_each", "json_tree"];
 /** A common table expression can also be an INSERT or a COPY. */
-const readingNodes = ["SELECT_NODE", "SET_OPERATION_NODE", "RECURSIVE_CTE_NODE", "CTE_NODE"];
+const readingNodes = new Set([
+  "SELECT_NODE",
+  "SET_OPERATION_NODE",
+  "RECURSIVE_CTE_NODE",
+  "CTE_NODE",
+]);
 const oneSelect = "only one SELECT statement is allowed";
 
 /** `serialized` is the output of `json_serialize_sql`. @throws SqlError */
 export function statementFrom(serialized: string): Statement {
   const root: unknown = JSON.parse(serialized);
-  if (at(root, "error_type") === "parser") throw invalid(String(at(root, "error_message")));
-  if (at(root, "error") !== false || at(root, "statements.length") !== 1) throw invalid(oneSelect);
+  assertOneStatement(root);
   const prefixes = new Set<string>();
   let hasStar = false;
   const pending: unknown[] = [root];
   for (const tree of pending) {
     if (!isTree(tree)) continue;
     const type = typeof tree["type"] === "string" ? tree["type"] : "";
-    if (type.endsWith("_NODE") && !readingNodes.includes(type)) throw invalid(oneSelect);
+    if (type.endsWith("_NODE") && !readingNodes.has(type)) throw invalid(oneSelect);
     const prefix = type === "TABLE_FUNCTION" ? prefixOf(tree["function"]) : undefined;
     if (prefix !== undefined) prefixes.add(prefix);
     hasStar ||= type === "STAR";
@@ -37,6 +41,11 @@ export function statementFrom(serialized: string): Statement {
     throw invalid(`a query reads at most ${sqlLimits.prefixesMax} prefixes`);
   }
   return { prefixes: [...prefixes], hasStar };
+}
+
+function assertOneStatement(root: unknown): void {
+  if (at(root, "error_type") === "parser") throw invalid(String(at(root, "error_message")));
+  if (at(root, "error") !== false || at(root, "statements.length") !== 1) throw invalid(oneSelect);
 }
 
 /** Undefined for the other functions that are allowed. */

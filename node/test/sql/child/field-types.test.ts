@@ -31,16 +31,20 @@ describe("the types of a prefix's fields", () => {
     [["null"], "VARCHAR"],
     [["1", "[1]", '{"b":2}'], "JSON"],
   ]) {
-    it(`makes ${type} of ${values.join(" ")}`, () => {
+    it(`makes ${String(type)} of ${values.join(" ")}`, () => {
       const types = new FieldTypes(() => false);
-      for (const value of values) assert.ok(observe(types, `{"a": ${value}}`));
+      for (const value of values) assert.equal(observe(types, `{"a": ${value}}`), true);
       assert.deepEqual(types.all, [{ name: "a", type }]);
     });
   }
 
   it("accepts what JSON.parse takes for an object, and finds the same fields", () => {
     const object = fc.dictionary(fc.string({ minLength: 1 }), fc.jsonValue({ maxDepth: 2 }));
-    const edit = fc.tuple(fc.nat(), fc.nat(1), fc.constantFrom("", ...'{}[]",:\\-.e0 \n'));
+    const edit = fc.tuple(
+      fc.nat(),
+      fc.nat(1),
+      fc.constantFrom("", ...'{}[]",:\\-.e0 \n'.split("")),
+    );
     fc.assert(
       fc.property(object, edit, (value, [place, cut, added]) => {
         const whole = JSON.stringify(value);

@@ -72,11 +72,9 @@ describe("SQL on a node", function () {
   async function reportInJavaScript(revision) {
     const read = async (prefix) =>
       Object.values(await etcd.getAll().prefix(prefix).revision(String(revision)).strings())
-        .filter((text) => text.startsWith("{"))
-        .map((text) => JSON.parse(text, (_name, value, { source }) => source ?? value));
-    const names = new Map(
-      (await read("/customers/")).map(({ id, name }) => [id, JSON.parse(name)]),
-    );
+        .filter((text) => text !== "not JSON")
+        .map((text) => JSON.parse(text.replaceAll(/:([\d.]+)/g, ':"$1"')));
+    const names = new Map((await read("/customers/")).map(({ id, name }) => [id, name]));
     const groups = Map.groupBy(await read("/orders/"), ({ customer }) => names.get(customer));
     return [...groups.keys()]
       .toSorted((a, b) => a.localeCompare(b))

@@ -45,7 +45,8 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
     for (const piece of samples.filter((one) => one !== local)) {
       const revision = chosen.get(piece.home.name) ?? 0n;
       const { page } = await readRemote(handler, { piece, caller, revision, limit: 1n });
-      revisions.set(piece.home.id, revision || defined(page.header, "it has a header").revision);
+      const present = defined(page.header, "a response has a header").revision;
+      revisions.set(piece.home.id, revision === 0n ? present : revision);
     }
   } catch (error) {
     scan.close();
@@ -119,8 +120,9 @@ interface RemoteRead {
 }
 
 async function* remotePages(handler: ClusterHandler, read: RemoteRead): AsyncGenerator<Uint8Array> {
-  let { piece } = read;
-  for (let limit = remotePageKeysMax; ;) {
+  const { home, range } = read.piece;
+  for (let { from } = range, limit = remotePageKeysMax; ;) {
+    const piece = { home, range: { from, to: range.to } };
     const answer = await readRemote(handler, { ...read, piece, limit }).catch((error: unknown) => {
       const isLarge = error instanceof ClusterError && error.code === "REPLICA_RESPONSE_LOST";
       if (!isLarge || limit === 1n) throw error;
@@ -132,7 +134,7 @@ async function* remotePages(handler: ClusterHandler, read: RemoteRead): AsyncGen
     yield answer.bytes;
     const last = answer.page.kvs.at(-1);
     if (!answer.page.more || last === undefined) return;
-    piece = { ...piece, range: { ...piece.range, from: `${latin1FromBytes(last.key)}\0` } };
+    from = `${latin1FromBytes(last.key)}\0`;
     if (answer.bytes.length < 2 ** 18 && limit < remotePageKeysMax) limit *= 2n;
   }
 }

@@ -6,6 +6,7 @@ import { ClusterHandler } from "../../../../src/api/etcd/cluster-handler.ts";
 import { sqlMethods } from "../../../../src/api/etcd/sql/service.ts";
 
 const limits = { timeoutMs: 50_000, memoryBytesMax: 2 ** 30, resultBytesMax: 2 ** 20 };
+const remoteVisitor = { header: (name) => (name === "remote-visitor" ? "true" : undefined) };
 const outside = "192.0.2.1";
 
 describe("the SQL service", () => {
@@ -29,8 +30,7 @@ describe("the SQL service", () => {
     const off = { reason: "SQL_DISABLED", message: /access = "on"/ };
     await assert.rejects(service({ access: "off" })("select 1"), off);
     await assert.rejects(service({ host: outside })("select 1"), off);
-    const header = (name) => (name === "remote-visitor" ? "true" : undefined);
-    await assert.rejects(service({})("select 1", { header }), off);
+    await assert.rejects(service({})("select 1", remoteVisitor), off);
   });
 
   it("needs a user there once it is on", async () => {
