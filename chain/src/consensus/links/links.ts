@@ -1,0 +1,93 @@
+/** A protocol's way out: effects, and messages to validators that need not be neighbours. */
+import { Allowance, latin1FromBytes } from "#base";
+import type { EngineEffect, NamedBlock } from "../engine/engine.ts";
+import type { PeerId } from "../tendermint/input.ts";
+import { encodeFrame } from "./wire.ts";
+
+/** For each peer and second, in each direction: a message counts 1, and 1 more for each 4 KiB. */
+const allowance = { perSecond: 8192, max: 16_384, bytesPerUnit: 4096 };
+
+export class Neighbour {
+  /** What its last status claims. */
+  address: Uint8Array | undefined;
+  neighbours: ReadonlySet<string> = new Set();
+  /** Statuses sent to it while its own is missing. */
+  greetings = 0;
+  answeredMs = -Infinity;
+  readonly incoming: Allowance;
+  readonly repairs: Allowance;
+
+  constructor(nowMs: number) {
+    this.incoming = new Allowance({ ...allowance, nowMs });
+    this.repairs = new Allowance({ ...allowance, nowMs });
+  }
+}
+
+export class Links {
+  readonly peers = new Map<PeerId, Neighbour>();
+  /** The wall clock and the monotonic time of the current input. */
+  now = 0n;
+  nowMs = 0;
+  /** From `decide` until the block is applied. */
+  decided: (NamedBlock & { readonly certificate: Uint8Array }) | undefined;
+  readonly #effects: EngineEffect[] = [];
+
+  emit(...effects: readonly EngineEffect[]): void {
+    this.#effects.push(...effects);
+  }
+
+  takeEffects(): readonly EngineEffect[] {
+    return this.#effects.splice(0);
+  }
+
+  decide({ block, blockId }: NamedBlock, certificate: Uint8Array): void {
+    this.decided = { block, blockId, certificate };
+    this.emit({ kind: "decide", ...this.decided });
+  }
+
+  punish(peer: PeerId, reason: string): void {
+    this.emit({ kind: "punish", peer, reason });
+  }
+
+  /** False if the allowance is used up. */
+  charge(account: Allowance, { length }: Uint8Array): boolean {
+    if (!account.isLeft(this.nowMs)) return false;
+    account.spend(1 + length / allowance.bytesPerUnit, this.nowMs);
+    return true;
+  }
+
+  broadcast(payload: Uint8Array): void {
+    this.emit({ kind: "broadcast", bytes: encodeFrame({ payload }) });
+  }
+
+  /** To the neighbours that claim this address; false if there is none. */
+  sendTo(address: Uint8Array, payload: Uint8Array): boolean {
+    const key = latin1FromBytes(address);
+    const peers = this.where((peer) => keyOf(peer) === key);
+    this.#send(peers, payload);
+    return peers.length > 0;
+  }
+
+  /** Passes a verified broadcast on to those who do not hear its signer: in a mesh, to nobody. */
+  relay(payload: Uint8Array, source: { readonly signer: Uint8Array; readonly peer: PeerId }): void {
+    const key = latin1FromBytes(source.signer);
+    const peers = this.where(
+      (peer) => peer.address !== undefined && !peer.neighbours.has(key) && keyOf(peer) !== key,
+    ).filter((peer) => peer !== source.peer);
+    this.#send(peers, payload);
+  }
+
+  where(test: (peer: Neighbour) => boolean): readonly PeerId[] {
+    const found: PeerId[] = [];
+    for (const [id, peer] of this.peers) if (test(peer)) found.push(id);
+    return found;
+  }
+
+  #send(peers: readonly PeerId[], payload: Uint8Array): void {
+    if (peers.length > 0) this.emit({ kind: "send", peers, bytes: encodeFrame({ payload }) });
+  }
+}
+
+function keyOf({ address }: Neighbour): string | undefined {
+  return address === undefined ? undefined : latin1FromBytes(address);
+}
