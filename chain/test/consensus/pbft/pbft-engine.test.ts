@@ -46,11 +46,25 @@ describe("the pbft engine", () => {
     const [one, two] = [proposal(leader.build()), proposal(leader.build())];
     for (const [index, told] of [one, two, two].entries()) {
       const votes = [kinds.prepare, kinds.commit].map((kind) => signed({ kind, digest: told.digest }));
-      for (const message of [told, ...(index < 2 ? votes : [])]) tell(backups[index], message);
+      for (const message of [told, ...(index === 0 ? votes : [])]) tell(backups[index], message);
     }
     network.run(4000);
     network.assertAgreed(2, [1, 2, 3, 4]);
     assert.deepEqual(views(network).slice(1), [1, 1, 1, 1]);
+  });
+
+  it("agrees on the one of two blocks that its leader helps to a quorum", () => {
+    const network = new Network(pbft);
+    const [leader, ...backups] = network.nodes;
+    leader.isDown = true;
+    const [one, two] = [proposal(leader.build()), proposal(leader.build())];
+    for (const [index, told] of [one, two, two].entries()) {
+      const votes = [kinds.prepare, kinds.commit].map((kind) => signed({ kind, digest: told.digest }));
+      for (const message of [told, ...votes]) tell(backups[index], message);
+    }
+    network.run(10_000);
+    network.assertAgreed(3, [1, 2, 3, 4]);
+    assert.equal(hexFromBytes(linksWire.digestOf(backups[0].decided[0].blockId)), hexFromBytes(two.digest));
   });
 
   it("proposes a prepared block again in the next view, across a crash of all", () => {
