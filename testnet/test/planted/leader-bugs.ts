@@ -50,7 +50,7 @@ export const leaderBugs: readonly PlantedBug[] = [
       title: "proposes a prepared block again in the next view, across a crash of all",
       because: "one node must decide alone and stay unheard for a whole view change",
     },
-    fires: [],
+    fires: ["FAILED"],
     seedsMax: 1,
   },
 ];
