@@ -7,7 +7,9 @@ export const leaderBugs: readonly PlantedBug[] = [
   {
     name: "decides a Raft entry before it is committed",
     mistake: "an entry that is on this disk is taken for final",
-    edits: [{ file: raft, find: "ready.committedEntries.filter(", replace: "ready.entries.filter(" }],
+    edits: [
+      { file: raft, find: "ready.committedEntries.filter(", replace: "ready.entries.filter(" },
+    ],
     harness: { kind: "conformance", engine: "raft", name: "partitions" },
     fires: ["AGREEMENT"],
     seedsMax: 16,

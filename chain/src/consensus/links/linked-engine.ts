@@ -78,7 +78,8 @@ export class LinkedEngine implements Engine {
     this.#last = links.decided;
     this.#hasAsked = false;
     links.decided = undefined;
-    if (input.kind === "start") links.emit({ kind: "set-timer", name: "repair", afterMs: repairMs });
+    if (input.kind === "start")
+      links.emit({ kind: "set-timer", name: "repair", afterMs: repairMs });
     this.#pause(input, this.#context.timeouts.commitMs);
     if (this.#protocol.announcesBlocks) {
       this.#tell(links.where((peer) => peer.address !== undefined && !this.#isValidator(peer)));
@@ -172,7 +173,9 @@ export class LinkedEngine implements Engine {
       if (links.charge(peer.repairs, bytes)) links.emit({ kind: "send", peers: [id], bytes });
     };
     if (status.height === this.#last?.block.header.height) {
-      send({ final: { block: encodeBlock(this.#last.block), certificate: this.#last.certificate } });
+      send({
+        final: { block: encodeBlock(this.#last.block), certificate: this.#last.certificate },
+      });
     } else if (status.height === this.#chain.height && links.nowMs - peer.answeredMs >= repairMs) {
       peer.answeredMs = links.nowMs;
       const held = new Set(status.held);
@@ -185,7 +188,9 @@ export class LinkedEngine implements Engine {
     const ticks = this.#ticks++;
     const all = [...links.peers.keys()];
     links.emit({ kind: "set-timer", name: "repair", afterMs: repairMs });
-    const silent = links.where((peer) => peer.address === undefined && peer.greetings++ < greetingsMax);
+    const silent = links.where(
+      (peer) => peer.address === undefined && peer.greetings++ < greetingsMax,
+    );
     const refreshed = ticks % refreshTicks === 0 ? inTurn(all, ticks / refreshTicks) : [];
     this.#tell(this.#hasNewNeighbours ? all : [...silent, ...refreshed]);
     this.#hasNewNeighbours = false;

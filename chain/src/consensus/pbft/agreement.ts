@@ -104,7 +104,12 @@ export class Agreement {
     const { committee } = this;
     const leader = hexFromBytes(committee.at(committee.leaderOf(this.#view)).address);
     const facts = { height: committee.height, view: this.#view, leader, reason };
-    this.#parts.links.emit({ kind: "log", level: "warn", message: "asking for a new leader", facts });
+    this.#parts.links.emit({
+      kind: "log",
+      level: "warn",
+      message: "asking for a new leader",
+      facts,
+    });
     this.#changeView(this.#view + 1);
   }
 
@@ -189,7 +194,11 @@ export class Agreement {
     const { timeouts } = this.#parts.context;
     const firstMs = timeouts.proposeMs + timeouts.prevoteMs + timeouts.precommitMs;
     const deltaMs = timeouts.proposeDeltaMs + timeouts.prevoteDeltaMs + timeouts.precommitDeltaMs;
-    this.#parts.links.emit({ kind: "set-timer", name: "view", afterMs: firstMs + failed * deltaMs });
+    this.#parts.links.emit({
+      kind: "set-timer",
+      name: "view",
+      afterMs: firstMs + failed * deltaMs,
+    });
   }
 
   #hasVoted(): boolean {
@@ -230,7 +239,8 @@ export class Agreement {
     const { context, chain, links } = this.#parts;
     const { now } = links;
     const leader = this.committee.at(this.committee.leaderOf(this.#view));
-    if (!equalBytes(header.proposerAddress, leader.address)) return "its block names another proposer";
+    if (!equalBytes(header.proposerAddress, leader.address))
+      return "its block names another proposer";
     const drift = BigInt(context.params.clock_drift_ms) * nanosecondsPerMs;
     const isEarliest = header.time <= chain.lastBlockTime + nanosecondsPerMs;
     const isTimely = header.time >= now - drift && (isEarliest || header.time <= now + drift);

@@ -100,7 +100,9 @@ export function isFor(vote: Vote, { view, digest }: Pick<Vote, "view" | "digest"
 }
 
 /** The view change whose block a new view must propose again: it may be final somewhere. */
-export function latestPrepared<Change extends Vote>(changes: readonly Change[]): Change | undefined {
+export function latestPrepared<Change extends Vote>(
+  changes: readonly Change[],
+): Change | undefined {
   const prepared = changes.filter(({ digest }) => digest.length > 0);
   return prepared.toSorted((one, other) => other.preparedView - one.preparedView)[0];
 }

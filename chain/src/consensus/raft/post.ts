@@ -46,7 +46,11 @@ export class Post {
   send(message: Message): void {
     const links = this.#links;
     const sequence = ++this.#sequence;
-    const body = letterWire.encode({ group: this.group, sequence, message: encodeMessage(message) });
+    const body = letterWire.encode({
+      group: this.group,
+      sequence,
+      message: encodeMessage(message),
+    });
     const signature = this.#context.sign(concatBytes([domains.letter, body]));
     const payload = signedWire.encode({ body, signature });
     const isHeard = links.nowMs - (this.#heardMs.get(message.to) ?? this.#startMs) < silenceMs;

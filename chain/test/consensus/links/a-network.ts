@@ -4,7 +4,14 @@ import { bytesFromText, compareBytes, hexFromBytes } from "#base";
 import { linksWire, timeoutsDefault, type EngineDefinition } from "#consensus";
 import { blockIdOf, consensusParamsDefault, createHeight, nil } from "#types";
 import { aBlock } from "../a-block.ts";
-import { aKey, chainId, fastCrypto, genesisTime, later, someValidators } from "../some-validators.ts";
+import {
+  aKey,
+  chainId,
+  fastCrypto,
+  genesisTime,
+  later,
+  someValidators,
+} from "../some-validators.ts";
 
 const { set, keys: validatorKeys } = someValidators({ crypto: fastCrypto });
 /** Four validators by address, as the engines number them, and a node that is none. */
@@ -74,7 +81,8 @@ class TestNode {
       self: keys[this.index],
       seed: this.index * 1_000_003 + this.#network.nowMs * 101,
       sign: (message) => signAs(this.index, message),
-      verify: (signed) => fastCrypto.verifyEd25519({ ...signed, publicKey: signed.publicKey.bytes }),
+      verify: (signed) =>
+        fastCrypto.verifyEd25519({ ...signed, publicKey: signed.publicKey.bytes }),
     });
     this.step({ kind: "start", chain: this.#chain, records: this.#durable });
     for (const peer of links(this.index)) this.step({ kind: "peer-connected", peer: `${peer}` });

@@ -72,9 +72,14 @@ for (const [name, definition] of Object.entries({ raft, pbft })) {
           network.nodes[index].start();
         }
         for (const height of network.nodes[0].hashes.keys()) {
-          assert.equal(new Set(network.nodes.flatMap(({ hashes }) => hashes[height] ?? [])).size, 1);
+          assert.equal(
+            new Set(network.nodes.flatMap(({ hashes }) => hashes[height] ?? [])).size,
+            1,
+          );
         }
-        const punished = network.nodes.slice(0, 4).flatMap((node) => ofKind(node.effects, "punish"));
+        const punished = network.nodes
+          .slice(0, 4)
+          .flatMap((node) => ofKind(node.effects, "punish"));
         assert.ok(punished.every(({ peer }) => peer === "4"));
       });
       fc.assert(property, { numRuns: 10 });

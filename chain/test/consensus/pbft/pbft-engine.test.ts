@@ -45,7 +45,9 @@ describe("the pbft engine", () => {
     leader.isDown = true;
     const [one, two] = [proposal(leader.build()), proposal(leader.build())];
     for (const [index, told] of [one, two, two].entries()) {
-      const votes = [kinds.prepare, kinds.commit].map((kind) => signed({ kind, digest: told.digest }));
+      const votes = [kinds.prepare, kinds.commit].map((kind) =>
+        signed({ kind, digest: told.digest }),
+      );
       for (const message of [told, ...(index === 0 ? votes : [])]) tell(backups[index], message);
     }
     network.run(4000);
@@ -59,12 +61,17 @@ describe("the pbft engine", () => {
     leader.isDown = true;
     const [one, two] = [proposal(leader.build()), proposal(leader.build())];
     for (const [index, told] of [one, two, two].entries()) {
-      const votes = [kinds.prepare, kinds.commit].map((kind) => signed({ kind, digest: told.digest }));
+      const votes = [kinds.prepare, kinds.commit].map((kind) =>
+        signed({ kind, digest: told.digest }),
+      );
       for (const message of [told, ...votes]) tell(backups[index], message);
     }
     network.run(10_000);
     network.assertAgreed(3, [1, 2, 3, 4]);
-    assert.equal(hexFromBytes(linksWire.digestOf(backups[0].decided[0].blockId)), hexFromBytes(two.digest));
+    assert.equal(
+      hexFromBytes(linksWire.digestOf(backups[0].decided[0].blockId)),
+      hexFromBytes(two.digest),
+    );
   });
 
   it("proposes a prepared block again in the next view, across a crash of all", () => {
