@@ -1,6 +1,8 @@
 /** The engines that genesis can name, and their parameters. */
 import { ok, refused, type Result } from "#base";
 import { typesError, type EngineChoice, type TypesError } from "#types";
+import { pbft } from "../pbft/pbft-engine.ts";
+import { raft } from "../raft/raft-engine.ts";
 import type { EngineDefinition, EngineParameter } from "./engine.ts";
 
 /** Without `create`, it is Tendermint's voting with its own driver, gossip and sign record. */
@@ -8,6 +10,8 @@ type Registered = Pick<EngineDefinition, "parameters"> & Partial<EngineDefinitio
 
 const engines = {
   tendermint: { parameters: {} },
+  raft,
+  pbft,
 } satisfies Record<string, Registered>;
 
 export type EngineName = keyof typeof engines;

@@ -1,7 +1,8 @@
 /** Engines joined in memory. The test decides which messages arrive and how much time passes. */
 import assert from "node:assert/strict";
 import { bytesFromText, compareBytes, hexFromBytes } from "#base";
-import { linksWire, timeoutsDefault, type EngineDefinition } from "#consensus";
+import { timeoutsDefault, type EngineDefinition } from "#consensus";
+import { linksWire } from "#consensus/pbft";
 import { blockIdOf, consensusParamsDefault, createHeight, nil } from "#types";
 import { aBlock } from "../a-block.ts";
 import {

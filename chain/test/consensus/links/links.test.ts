@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { linksWire } from "#consensus";
+import { linksWire } from "#consensus/pbft";
 import { pbft } from "../../../src/consensus/pbft/pbft-engine.ts";
 import { raft } from "../../../src/consensus/raft/raft-engine.ts";
 import { Network, ofKind, shapes } from "./a-network.ts";

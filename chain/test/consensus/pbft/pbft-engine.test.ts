@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { bytesFromText, hexFromBytes } from "#base";
-import { linksWire, pbftWire } from "#consensus";
+import { linksWire, pbftWire } from "#consensus/pbft";
 import { encodeBlock } from "#types";
 import { pbft } from "../../../src/consensus/pbft/pbft-engine.ts";
 import { Network, ofKind, signAs } from "../links/a-network.ts";

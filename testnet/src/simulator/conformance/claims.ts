@@ -5,6 +5,7 @@ import type { Miner } from "@pyralog/node/ports";
 import { faultKinds, type FaultKind } from "../faults/fault-table.ts";
 import type { FixedOptions } from "../options.ts";
 import type { SimPorts } from "../ports/index.ts";
+import { pbftLiar } from "./pbft-liar.ts";
 
 export interface Claim {
   readonly faults: readonly FaultKind[];
@@ -24,6 +25,11 @@ function faults(...prefixes: readonly string[]): readonly FaultKind[] {
   return faultKinds.filter((kind) => prefixes.some((prefix) => kind.startsWith(prefix)));
 }
 
+/** Every fault after which a node still has what it synced. */
+const honestDisks = ["C1-", "C2-", "C3-", "C5-", "C6-", "C9-", "C10-"];
+
 export const claims: Readonly<Record<EngineName, Claim>> = {
   tendermint: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true },
+  raft: { faults: faults("N", ...honestDisks, "T", "M", "P"), isByzantine: false },
+  pbft: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true, liar: pbftLiar },
 };

@@ -1,13 +1,7 @@
 /** A PBFT validator that equivocates as leader, and hides what it prepared in view changes. */
 import { emptyBytes, type Prng } from "@pyralog/chain/base";
-import {
-  linksWire,
-  pbftWire,
-  type Engine,
-  type EngineContext,
-  type EngineEffect,
-  type PeerId,
-} from "@pyralog/chain/consensus";
+import type { Engine, EngineContext, EngineEffect, PeerId } from "@pyralog/chain/consensus";
+import { linksWire, pbftWire } from "@pyralog/chain/consensus/pbft";
 import { blockIdOf, createTime, decodeBlock, encodeBlock } from "@pyralog/chain/types";
 
 const { kinds, messageWire, signBytes } = pbftWire;
