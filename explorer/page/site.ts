@@ -1,6 +1,7 @@
 /** What the server says of itself, this browser's storage, and requests to the node's own routes. */
 import { computed, signal } from "@preact/signals";
 import type { Site } from "@pyralog/explorer/api";
+import { sendStamped } from "@pyralog/wallet-cli/client";
 
 export const site = signal<Site>({});
 /** Why the latest poll has failed, if it has. */
@@ -17,9 +18,25 @@ export class HttpError extends Error {
 }
 
 export async function request(path: string, init: RequestInit): Promise<Response> {
-  const response = await fetch(path, init).catch(() => {
+  return accepted(await send(path, init));
+}
+
+export async function askFaucet(address: string): Promise<Response> {
+  const target = "api/faucet";
+  const response = await sendStamped(
+    (stamp) => send(target, { ...post({ address }, stamp), signal: AbortSignal.timeout(70_000) }),
+    { target, body: JSON.stringify({ address }) },
+  );
+  return accepted(response);
+}
+
+function send(path: string, init: RequestInit): Promise<Response> {
+  return fetch(path, init).catch(() => {
     throw new Error(noAnswer);
   });
+}
+
+async function accepted(response: Response): Promise<Response> {
   if (response.ok) return response;
   const { status } = response;
   const body = await response.json().catch(() => ({}));

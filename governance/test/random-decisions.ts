@@ -52,7 +52,7 @@ function membership(operator: Person, status: number): AnyMessage {
 }
 
 function admitting(admission: number): AnyMessage {
-  const value = updateParamsWire.encode({ authority, params: { admission } });
+  const value = updateParamsWire.encode({ authority, params: { admission, identityWorkBits: 0 } });
   return { typeUrl: `/${updateParamsWire.name}`, value };
 }
 

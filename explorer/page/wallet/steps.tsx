@@ -8,7 +8,7 @@ import { exactAmount, tokens } from "../format.ts";
 import { Facts, Form } from "../parts/layout.tsx";
 import { AccountLink, TxLink, Words } from "../parts/links.tsx";
 import { Await, Problem, useLoad, useTask } from "../parts/load.tsx";
-import { fetchJson, post, site, store } from "../site.ts";
+import { askFaucet, site, store } from "../site.ts";
 import { addToKeplr, connectKeplr } from "./keplr.ts";
 import { addToMetaMask, connectMetaMask } from "./metamask.ts";
 import { intent, voteNames, wallet, type Action, type Wallet } from "./state.ts";
@@ -91,8 +91,7 @@ function Holder({ connected: { name, address } }: { connected: Wallet }): VNode 
     version: `${txHeight.value} ${task.isBusy}`,
   });
   const balance = coins && tokens(coins.find((coin) => coin.denom === denom())?.amount ?? 0n);
-  const fund = (): Promise<unknown> =>
-    fetchJson("api/faucet", { ...post({ address }), signal: AbortSignal.timeout(70_000) });
+  const fund = (): Promise<unknown> => askFaucet(address);
   return (
     <>
       <div class="choice">

@@ -2,6 +2,7 @@ import { Addresses, GenesisNode } from "@pyralog/chain/execution";
 import { identityKeeper } from "@pyralog/chain/modules";
 import { equalBytes } from "@pyralog/chain/base";
 import type { Address, GenesisDocument } from "@pyralog/chain/types";
+import { identityWorkBitsIn } from "../membership/index.ts";
 
 /** What a wallet would ask a node, read from the genesis of a chain that has not started. */
 export interface GenesisTerms {
@@ -13,6 +14,7 @@ export interface GenesisTerms {
   readonly denom: string;
   /** `display` is 10^exponent of `base`. */
   readonly units: readonly { base: string; display: string; exponent: number }[];
+  readonly identityWorkBits: number;
   /** In `denom`. */
   readonly balanceOf: (address: Address) => bigint;
 }
@@ -31,7 +33,8 @@ export function genesisTerms({ chainId, appState }: GenesisDocument): GenesisTer
       .flatMap((node) => [...node.at("coins").items()])
       .filter((coin) => coin.at("denom").text() === denom)
       .reduce((sum, coin) => sum + coin.at("amount").amount(), 0n);
-  return { chainId, dev, prefix, addresses, denom, units, balanceOf };
+  const identityWorkBits = identityWorkBitsIn(root.at("membership"));
+  return { chainId, dev, prefix, addresses, denom, units, identityWorkBits, balanceOf };
 }
 
 function unitOf(metadata: GenesisNode): GenesisTerms["units"][number] {

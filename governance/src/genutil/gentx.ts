@@ -35,7 +35,7 @@ export function genTxDigest(genTx: Omit<GenTx, "signature">, addresses: Addresse
 }
 
 export function genTxToJson(genTx: GenTx, addresses: Addresses): JsonObject {
-  const { name, website, details, peer, commission } = genTx;
+  const { name, website, details, peer, commission, workNonce = 0n } = genTx;
   return {
     chain_id: genTx.chainId,
     operator: addresses.text(genTx.operator),
@@ -51,6 +51,7 @@ export function genTxToJson(genTx: GenTx, addresses: Addresses): JsonObject {
     agent: addresses.text(genTx.agent),
     agent_key: base64FromBytes(genTx.agentKey),
     agent_funds: genTx.agentFunds.toString(),
+    ...(workNonce === 0n ? {} : { work_nonce: workNonce.toString() }),
     operator_key: base64FromBytes(genTx.operatorKey),
     signature: base64FromBytes(genTx.signature),
   };
@@ -77,6 +78,7 @@ export function genTxFromJson(node: GenesisNode, addresses: Addresses): GenTx {
     agent: addresses.fromGenesis(node.at("agent")),
     agentKey: node.at("agent_key").bytes(),
     agentFunds: node.at("agent_funds").amount(),
+    workNonce: node.at("work_nonce").whole(0n),
     operatorKey: node.at("operator_key").bytes(),
     signature: node.at("signature").bytes(),
   };

@@ -21,11 +21,13 @@ export interface Registration {
   readonly agentKey: Uint8Array;
   /** What the operator sends the agent for its first fees, in the stake's denomination. */
   readonly agentFunds: bigint;
+  /** Where the network demands identity work. */
+  readonly workNonce?: bigint;
 }
 
 /** In the order of execution. The operator signs all of them. */
 export function registrationMessages(registration: Registration, addresses: Addresses): Any[] {
-  const { name, website, details, stake, agentFunds } = registration;
+  const { name, website, details, stake, agentFunds, workNonce = 0n } = registration;
   const operator = addresses.operators.text(registration.operator);
   const agent = addresses.text(registration.agent);
   const { joinWire, setAgentWire } = membershipWires;
@@ -35,7 +37,7 @@ export function registrationMessages(registration: Registration, addresses: Addr
     amount: [coinToMessage({ denom: stake.denom, amount: agentFunds })],
   });
   return [
-    anyOf(joinWire, { ...joinWire.empty(), operator, name }),
+    anyOf(joinWire, { ...joinWire.empty(), operator, name, workNonce }),
     anyOf(setAgentWire, { operator, agent, encryptionKey: registration.agentKey }),
     ...(agentFunds === 0n ? [] : [funding]),
     anyOf(stakingWires.createValidatorWire, {

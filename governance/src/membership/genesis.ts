@@ -6,6 +6,7 @@ import {
   type GenesisNode,
   type QueryContext,
 } from "@pyralog/chain/execution";
+import { identityBitsMax } from "@pyralog/chain/stamps";
 import type { Address, JsonObject } from "@pyralog/chain/types";
 import type { StakingKeeper } from "../staking/index.ts";
 import { readCluster, readParams, statusName, writeCluster, writeParams } from "./registry.ts";
@@ -14,16 +15,37 @@ import { admission, clusterStatus, clusterWire, type Cluster } from "./wire.ts";
 
 export function initGenesis(
   context: GenesisContext,
-  source: { readonly genesis: GenesisNode; readonly staking: StakingKeeper },
+  source: {
+    readonly genesis: GenesisNode;
+    readonly staking: StakingKeeper;
+    readonly version: number;
+  },
 ): void {
   const { genesis, staking } = source;
   const mode = genesis.at("params").at("admission");
   const isOpen = mode.text("open") === "open";
   if (!isOpen && mode.text() !== "admitted") mode.refuse("write open or admitted");
-  writeParams(context.store, { admission: isOpen ? admission.open : admission.admitted });
+  const identityWorkBits = identityWorkBitsIn(genesis);
+  if (identityWorkBits > 0 && source.version < 4) {
+    genesis
+      .at("params")
+      .at("identity_work_bits")
+      .refuse("remove it: it needs membership version 4");
+  }
+  writeParams(context.store, {
+    admission: isOpen ? admission.open : admission.admitted,
+    identityWorkBits,
+  });
   // An exported list is whole: who is not in it is not in the registry.
   if (!genesis.at("exported").flag(false)) admitAll(context, staking);
   for (const node of genesis.at("clusters").items()) addCluster(context, node);
+}
+
+/** @throws GenesisError */
+export function identityWorkBitsIn(membership: GenesisNode): number {
+  const node = membership.at("params").at("identity_work_bits");
+  const bits = Number(node.whole(0n));
+  return bits > identityBitsMax ? node.refuse(`write 0 to ${identityBitsMax}`) : bits;
 }
 
 function admitAll(context: GenesisContext, staking: StakingKeeper): void {
@@ -72,10 +94,13 @@ function agentFrom(
 }
 
 export function* exportGenesis({ store }: QueryContext): Work<JsonObject> {
-  const isOpen = readParams(store).admission === admission.open;
+  const params = readParams(store);
+  const isOpen = params.admission === admission.open;
+  const work =
+    params.identityWorkBits === 0 ? {} : { identity_work_bits: String(params.identityWorkBits) };
   return {
     exported: true,
-    params: { admission: isOpen ? "open" : "admitted" },
+    params: { admission: isOpen ? "open" : "admitted", ...work },
     clusters: yield* exportList(store, {
       prefix: clustersPrefix,
       take(_, value) {

@@ -1,6 +1,6 @@
 /** Asking to join, leaving, and what votes decide about others. */
 import { bytesFromText } from "@pyralog/chain/base";
-import { emptyResponseWire } from "@pyralog/chain/codec";
+import { emptyResponseWire, type Message } from "@pyralog/chain/codec";
 import {
   defineMessage,
   refusals,
@@ -9,8 +9,10 @@ import {
   type Context,
   type MessageType,
 } from "@pyralog/chain/execution";
+import { identityBitsMax } from "@pyralog/chain/stamps";
 import type { Address } from "@pyralog/chain/types";
 import { addAgent, isAgentTaken, removeAgent } from "./agents.ts";
+import { requireIdentityWork } from "./identity-work.ts";
 import { readCluster, statusName, writeCluster, writeParams } from "./registry.ts";
 import {
   admission,
@@ -21,10 +23,17 @@ import {
   setAgentWire,
   setStatusWire,
   updateParamsWire,
+  wiresBeforeWork,
   type Cluster,
 } from "./wire.ts";
 
 type Facts = Pick<Cluster, "name" | "region" | "endpoints" | "version">;
+
+type Joining = Facts & { readonly operator: string; readonly workNonce?: bigint };
+interface Updating {
+  readonly authority: string;
+  readonly params: { readonly admission: number; readonly identityWorkBits?: number };
+}
 
 const textBytesMax = 70;
 const endpointBytesMax = 255;
@@ -51,25 +60,30 @@ function checkFacts({ name, region, endpoints, version }: Facts): Facts {
 }
 
 /** What one says of oneself can be changed at any time; the status stays. */
-const join: MessageType = defineMessage({
-  module: "membership",
-  wire: joinWire,
-  response: response("MsgJoin"),
-  parse: (wire, addresses) => ({
-    operator: addresses.operators.require(wire.operator, "operator"),
-    facts: checkFacts(wire),
-  }),
-  signers: ({ operator }) => [operator],
-  execute(context, { operator, facts }) {
-    const known = readCluster(context.store, operator);
-    const isNew = known === undefined || known.status === clusterStatus.left;
-    const status = isNew ? clusterStatus.candidate : known.status;
-    const { agent, encryptionKey } = known ?? clusterWire.empty();
-    writeCluster(context, { operator, cluster: { ...facts, status, agent, encryptionKey } });
-    tell(context, { operator, status });
-    return {};
-  },
-});
+const join = <Wire extends Joining>(joining: Message<Wire>): MessageType =>
+  defineMessage({
+    module: "membership",
+    wire: joining,
+    response: response("MsgJoin"),
+    parse: (wire, addresses) => ({
+      operator: addresses.operators.require(wire.operator, "operator"),
+      facts: checkFacts(wire),
+      nonce: wire.workNonce,
+    }),
+    signers: ({ operator }) => [operator],
+    execute(context, { operator, facts, nonce }) {
+      const known = readCluster(context.store, operator);
+      // Versions without the field must not pay gas for reading the parameter.
+      if (known === undefined && nonce !== undefined)
+        requireIdentityWork(context, { operator, nonce });
+      const isNew = known === undefined || known.status === clusterStatus.left;
+      const status = isNew ? clusterStatus.candidate : known.status;
+      const { agent, encryptionKey } = known ?? clusterWire.empty();
+      writeCluster(context, { operator, cluster: { ...facts, status, agent, encryptionKey } });
+      tell(context, { operator, status });
+      return {};
+    },
+  });
 
 function tell(
   context: Context,
@@ -140,22 +154,29 @@ const setStatus: MessageType = defineMessage({
   },
 });
 
-const updateParams: MessageType = defineMessage({
-  module: "membership",
-  wire: updateParamsWire,
-  response: response("MsgUpdateParams"),
-  parse({ authority, params }, addresses) {
-    const known: readonly number[] = Object.values(admission);
-    if (!known.includes(params.admission)) throw refusal("admission is open or admitted");
-    return { authority: addresses.require(authority, "authority"), params };
-  },
-  signers: ({ authority }) => [authority],
-  execute(context, { authority, params }) {
-    requireAuthority(context, authority);
-    writeParams(context.store, params);
-    return {};
-  },
-});
+const updateParams = <Wire extends Updating>(wire: Message<Wire>): MessageType =>
+  defineMessage({
+    module: "membership",
+    wire,
+    response: response("MsgUpdateParams"),
+    parse({ authority, params }, addresses) {
+      const known: readonly number[] = Object.values(admission);
+      if (!known.includes(params.admission)) throw refusal("admission is open or admitted");
+      const { identityWorkBits = 0 } = params;
+      if (identityWorkBits > identityBitsMax)
+        throw refusal(`identity_work_bits is at most ${identityBitsMax}`);
+      return {
+        authority: addresses.require(authority, "authority"),
+        params: { ...params, identityWorkBits },
+      };
+    },
+    signers: ({ authority }) => [authority],
+    execute(context, { authority, params }) {
+      requireAuthority(context, authority);
+      writeParams(context.store, params);
+      return {};
+    },
+  });
 
 const keyBytes = 32;
 
@@ -203,6 +224,12 @@ function moveAgent(context: Context, { from, to }: Readonly<Record<"from" | "to"
 }
 
 export function membershipMessages(version: number): readonly MessageType[] {
-  const first = [join, leave, setStatus, updateParams];
+  const old = version < 4 ? wiresBeforeWork() : undefined;
+  const first = [
+    old === undefined ? join(joinWire) : join(old.join),
+    leave,
+    setStatus,
+    old === undefined ? updateParams(updateParamsWire) : updateParams(old.updateParams),
+  ];
   return version === 1 ? first : [...first, setAgent(version)];
 }

@@ -11,11 +11,15 @@ import { membershipQueries } from "./queries.ts";
 
 export * as membershipKeys from "./state-keys.ts";
 export * as membershipWires from "./wire.ts";
-export { admitFounder } from "./genesis.ts";
+export { admitFounder, identityWorkBitsIn } from "./genesis.ts";
+export { requireJoined } from "./identity-work.ts";
 export { clusterKeeper, isAdmitted } from "./registry.ts";
 
-/** Clusters have agents from version 2 on, and cannot name one another's from version 3 on. */
-export function createMembershipModule(staking: StakingKeeper, version = 3): Module {
+/**
+ * Clusters have agents from version 2 on, and cannot name one another's from version 3 on. Version
+ * 4 can demand identity work.
+ */
+export function createMembershipModule(staking: StakingKeeper, version = 4): Module {
   return {
     name: "membership",
     messages: membershipMessages(version),
@@ -23,13 +27,13 @@ export function createMembershipModule(staking: StakingKeeper, version = 3): Mod
     accounts: [],
     invariants: [],
     initGenesis(context, genesis) {
-      initGenesis(context, { genesis, staking });
+      initGenesis(context, { genesis, staking, version });
       if (version >= 3) indexAgents(context);
       return [];
     },
     exportGenesis,
-    migrate(context) {
-      if (version >= 3) indexAgents(context);
+    migrate(context, from) {
+      if (version >= 3 && from < 3) indexAgents(context);
     },
   };
 }

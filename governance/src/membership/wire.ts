@@ -11,6 +11,9 @@ import {
   repeated,
   string,
   strings,
+  uint32,
+  uint64,
+  type Message,
   type MessageValue,
 } from "@pyralog/chain/codec";
 
@@ -32,8 +35,12 @@ export const clusterStatus = {
 } as const;
 const statusField = enumerationOf(name("ClusterStatus"), clusterStatus);
 
+const admissionField = enumerationOf(name("Admission"), admission)(1);
+
 export const paramsWire = message(name("Params"), {
-  admission: enumerationOf(name("Admission"), admission)(1),
+  admission: admissionField,
+  /** The one-time work that a new cluster must show; 0 for none. */
+  identityWorkBits: uint32(2),
 });
 export type Params = MessageValue<typeof paramsWire>;
 
@@ -65,7 +72,12 @@ export const clusterWire = message(name("Cluster"), {
 });
 export type Cluster = MessageValue<typeof clusterWire>;
 
-export const joinWire = message(name("MsgJoin"), { operator: string(1), ...facts });
+export const joinWire = message(name("MsgJoin"), {
+  operator: string(1),
+  ...facts,
+  /** Solves the identity work; needed only when a cluster first joins. */
+  workNonce: uint64(6),
+});
 export const setAgentWire = message(name("MsgSetAgent"), {
   operator: string(1),
   agent: string(2),
@@ -81,6 +93,21 @@ export const updateParamsWire = message(name("MsgUpdateParams"), {
   authority: string(1),
   params: embedded(2, paramsWire),
 });
+
+/** Before version 4, the fields of identity work are unknown, and refused as such. */
+export function wiresBeforeWork(): {
+  readonly join: Message<Omit<MessageValue<typeof joinWire>, "workNonce">>;
+  readonly updateParams: Message<{ authority: string; params: Pick<Params, "admission"> }>;
+} {
+  const params = message(name("Params"), { admission: admissionField });
+  return {
+    join: message(name("MsgJoin"), { operator: string(1), ...facts }),
+    updateParams: message(name("MsgUpdateParams"), {
+      authority: string(1),
+      params: embedded(2, params),
+    }),
+  };
+}
 
 export const queryWires = {
   Params: {

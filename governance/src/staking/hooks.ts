@@ -30,6 +30,8 @@ export interface StakingServices {
   readonly hooks: readonly StakingHooks[];
   /** Whether the network lets this validator's power count. */
   readonly isAdmitted: (store: Store, operator: Address) => boolean;
+  /** Throws a TxError if this operator may not create a validator. */
+  readonly requireEntry?: (context: Context, operator: Address) => void;
 }
 
 /** One piece of work on stake. */

@@ -102,6 +102,7 @@ export function createValidator(services: StakingServices): MessageType {
     },
     signers: ({ operator }) => [operator],
     execute(context, creation) {
+      services.requireEntry?.(context, creation.operator);
       create({ context, services }, creation);
       const { operators } = context.block.addresses;
       const { operator, stake } = creation;

@@ -50,7 +50,7 @@ describe("a cluster's agent", () => {
   it("stays when the operator says something else of the cluster", () => {
     const staked = aChain();
     staked.does(op0, naming(alice.address));
-    const facts = { name: "new", region: "here", endpoints: [], version: "" };
+    const facts = { name: "new", region: "here", endpoints: [], version: "", workNonce: 0n };
     const value = joinWire.encode({ operator: operatorOf(op0), ...facts });
     staked.does(op0, { typeUrl: `/${joinWire.name}`, value });
     const { name, agent } = clusterIn(staked);

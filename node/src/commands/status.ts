@@ -7,6 +7,7 @@ export interface StatusOptions {
 }
 
 const timeoutMs = 5000;
+const stampedTimeoutMs = 60_000;
 
 /** The running node's answer to `status`, as indented JSON. */
 export async function status(options: StatusOptions): Promise<string> {
@@ -18,9 +19,13 @@ export async function status(options: StatusOptions): Promise<string> {
   const url = options.node ?? configuredUrl(options.home);
   let answer: unknown;
   try {
-    const response = await fetch(new URL("status", `${url}/`), {
-      signal: AbortSignal.timeout(timeoutMs),
-    });
+    const address = new URL("status", `${url}/`);
+    let response = await fetch(address, { signal: AbortSignal.timeout(timeoutMs) });
+    if (response.status === 429) {
+      const { fetchStamped } = await import("#io");
+      const init = { signal: AbortSignal.timeout(stampedTimeoutMs) };
+      response = await fetchStamped(address, { target: "status", body: "", init });
+    }
     answer = await response.json();
   } catch (error) {
     throw new CommandError({

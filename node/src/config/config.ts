@@ -4,6 +4,7 @@
  */
 import type { Address } from "@pyralog/chain/types";
 import type { GasPrices } from "@pyralog/chain/execution";
+import type { StampPolicy } from "@pyralog/chain/stamps";
 import type { ChainConfig } from "./chain/chain-settings.ts";
 import type { LogFormat, PeerAddress, TcpAddress } from "./values.ts";
 import type { FederationConfig, Mode } from "./federation-settings.ts";
@@ -58,6 +59,7 @@ export interface RpcConfig {
   readonly broadcastCommitTimeoutMs: number;
   readonly batchRequestsMax: number;
   readonly bodyBytesMax: number;
+  readonly stamps: StampPolicy;
 }
 
 export interface EthereumConfig {

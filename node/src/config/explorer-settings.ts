@@ -1,5 +1,7 @@
 /** The section on the explorer, the web application that a node serves. */
 import { ok, refused, type Result } from "@pyralog/chain/base";
+import type { StampPolicy } from "@pyralog/chain/stamps";
+import { stampSettings } from "./listeners/stamp-settings.ts";
 import { text, texts, type ReadSetting } from "./setting.ts";
 import { hostNameFromText, tcpAddressOrNoneFromText, type TcpAddress } from "./values.ts";
 
@@ -15,11 +17,13 @@ export interface ExplorerConfig {
   readonly peers: readonly string[];
   /** For wallets; each is empty where the listener's port on the page's host will do. */
   readonly urls: Readonly<Record<"rpc" | "rest" | "ethereum", string>>;
+  readonly faucetStamps: StampPolicy;
 }
 
 const place = { file: "config.toml", section: "explorer" } as const;
 const portDefault = 8_080;
 const peersMax = 128;
+const faucetStamps = { prefix: "faucet_stamp", what: "faucet request", requestsPerSecond: 1 };
 
 export function explorer(read: ReadSetting): ExplorerConfig {
   const audience = (name: string, what: string): Audience =>
@@ -60,6 +64,7 @@ export function explorer(read: ReadSetting): ExplorerConfig {
       rest: url("rest_url", "Cosmos REST"),
       ethereum: url("ethereum_url", "Ethereum JSON-RPC"),
     },
+    faucetStamps: stampSettings(read, { place, ...faucetStamps }),
   };
 }
 

@@ -11,6 +11,7 @@ import { sql } from "./listeners/sql-settings.ts";
 import { federation, modeSetting } from "./federation-settings.ts";
 import { keyPasswordSetting } from "./key-encryption.ts";
 import { originSettings } from "./listeners/origin-settings.ts";
+import { stampSettings } from "./listeners/stamp-settings.ts";
 import { rollup } from "./rollup-settings.ts";
 import {
   count,
@@ -201,6 +202,12 @@ function rpcLimits(read: ReadSetting, place: Place): Omit<Values["rpc"], keyof R
         max: 16 * 1024 * 1024,
       }),
     ),
+    stamps: stampSettings(read, {
+      place,
+      prefix: "stamp",
+      what: "request",
+      requestsPerSecond: 100,
+    }),
   };
 }
 

@@ -11,6 +11,7 @@ export { createLog, type LogOptions, type Logs } from "./create-log.ts";
 export { createProofChecker } from "./create-proof-checker.ts";
 export { FrameError, FrameReader, SendQueue } from "./frames.ts";
 export { callRpc } from "./light/call-rpc.ts";
+export { fetchStamped } from "./light/fetch-stamped.ts";
 export { openLightClient, runLight } from "./light/open-light-client.ts";
 export { LinkControl, type LinkConditions } from "./link-control.ts";
 export { loadCrypto, type LoadedCrypto } from "./load-crypto.ts";

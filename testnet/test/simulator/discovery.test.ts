@@ -32,7 +32,12 @@ class Federation {
   /** Its gossip is not started. The hash table is empty here; the tests on sockets have the real one. */
   async boot(
     name: string,
-    { seeds = [] as readonly SimNode[], cluster = name } = {},
+    {
+      seeds = [] as readonly SimNode[],
+      cluster = name,
+      chainId = "",
+      workBits = (): number => 0,
+    } = {},
   ): Promise<SimNode> {
     const ports = this.world.boot(name);
     const nodeSecret = this.#secretOf(name);
@@ -59,11 +64,12 @@ class Federation {
         name: cluster,
         region: "",
         address: "10.0.0.1:26659",
-        chainId: "",
+        chainId,
         chainAddress: "",
       },
       seeds: () => seeds.map((node) => ({ node: node.id, address: "10.0.0.1:26659" })),
       changed: () => undefined,
+      workBits,
     });
     discovery.joinCluster(this.#secretOf(`cluster ${cluster}`));
     const kill = (): void => {
@@ -224,5 +230,48 @@ describe("discovery in the simulator", () => {
     await assert.rejects(federation.run(first.links.resolve("c1")), { code: "CLUSTER_AMBIGUOUS" });
     const id = second?.links.self.id ?? "";
     assert.deepEqual(await federation.run(first.links.resolve(id)), { id, name: "c1" });
+  });
+});
+
+describe("discovery on a chain that demands identity work", () => {
+  it("drops this chain's records without it, until their node has solved it", async () => {
+    const federation = new Federation();
+    const demanding = { chainId: "chain", workBits: () => 12 };
+    const strict = await federation.boot("strict", demanding);
+    const seeds = [strict];
+    let bits = 0;
+    let late = await federation.boot("late", { seeds, chainId: "chain", workBits: () => bits });
+    // One key in 4,096 has the work by chance.
+    if (late.discovery.own.workBits >= 12) {
+      late = await federation.boot("later", { seeds, chainId: "chain", workBits: () => bits });
+    }
+    const foreign = await federation.boot("foreign", { seeds, chainId: "another" });
+    const { book } = strict.discovery;
+    strict.discovery.start();
+    await federation.run(Promise.all([late.discovery.round(), foreign.discovery.round()]));
+    assert.deepEqual(
+      [book.get(late.id), book.get(foreign.id)?.record.name],
+      [undefined, "foreign"],
+    );
+    bits = 12;
+    late.discovery.start();
+    await federation.until(() => book.get(late.id) !== undefined);
+    await federation.until(() => strict.discovery.own.workBits >= 12);
+  });
+
+  it("keeps a node's work across a restart", async () => {
+    const federation = new Federation();
+    const first = await federation.boot("node", { chainId: "chain", workBits: () => 12 });
+    first.discovery.start();
+    await federation.until(() => first.discovery.own.workBits >= 12);
+    first.kill();
+
+    // Solving anew for so few bits would stop at an earlier nonce.
+    let bits = 0;
+    const { discovery } = await federation.boot("node", { chainId: "chain", workBits: () => bits });
+    bits = discovery.own.workBits + 1;
+    discovery.start();
+    await federation.until(() => discovery.own.workBits >= Math.min(bits, 12));
+    assert.equal(discovery.own.workBits, first.discovery.own.workBits);
   });
 });

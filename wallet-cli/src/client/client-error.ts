@@ -8,6 +8,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `QUERY_REFUSED`: the application answered a query with a code other than 0.
  * - `DATA_REFUSED`: the cluster refused what its data API was asked.
  * - `TX_REFUSED`: the node did not let the transaction into its pool.
+ * - `STAMP_TOO_HARD`: the node demands more proof of work than this client will do.
  */
 export type ClientErrorCode =
   | "NODE_UNREACHABLE"
@@ -16,6 +17,7 @@ export type ClientErrorCode =
   | "ANSWER_MALFORMED"
   | "QUERY_REFUSED"
   | "DATA_REFUSED"
-  | "TX_REFUSED";
+  | "TX_REFUSED"
+  | "STAMP_TOO_HARD";
 
 export class ClientError extends ChainError<ClientErrorCode> {}

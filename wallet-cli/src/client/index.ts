@@ -29,6 +29,7 @@ export { findTx, type FoundTx } from "./find-tx.ts";
 export { bigintAt, numberAt, textAt, textOrEmptyAt } from "./json.ts";
 export { queryApp, type Query } from "./query-app.ts";
 export { createRpc, type Rpc } from "./rpc.ts";
+export { runSearch, sendStamped } from "./send-stamped.ts";
 export { searchTransfers, transferPageSize } from "./search-transfers.ts";
 export { sendMessage, signTx, txHashOf, type Signer, type TxDraft } from "./sign-tx.ts";
 export { signEthereum, type EthereumDraft } from "./sign-ethereum.ts";
@@ -52,7 +53,7 @@ export {
   fetchVotingRules,
   type Tried,
 } from "./queries/fetch-gov.ts";
-export { fetchAdmission, fetchClusters } from "./queries/fetch-clusters.ts";
+export { fetchAdmission, fetchClusters, fetchIdentityWorkBits } from "./queries/fetch-clusters.ts";
 export { dataMethods } from "./data-methods.ts";
 export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";

@@ -2,15 +2,18 @@
 import { ClientError } from "./client-error.ts";
 import { isRecord, member } from "./json.ts";
 import { queryNode } from "./query-node.ts";
+import { sendStamped } from "./send-stamped.ts";
 
 export interface Rpc {
   readonly url: string;
-  /** @throws ClientError `NODE_UNREACHABLE` or `RPC_REFUSED` */
+  /** @throws ClientError `NODE_UNREACHABLE`, `RPC_REFUSED` or `STAMP_TOO_HARD` */
   call(method: string, params?: Readonly<Record<string, unknown>>): Promise<unknown>;
 }
 
 export interface RpcOptions {
   readonly timeoutMs?: number;
+  /** The hardest request stamp to solve; 22 bits unless given. */
+  readonly stampBitsMax?: number;
   /** Tests answer in the place of a network. */
   readonly fetch?: typeof fetch;
 }
@@ -27,6 +30,7 @@ export function createRpc(url: string, options: RpcOptions = {}): Rpc {
         body: JSON.stringify({ jsonrpc: "2.0", id: 1, method, params }),
         timeoutMs,
         ask,
+        bitsMax: options.stampBitsMax,
       });
       const error = member(answer, "error");
       if (!isRecord(error)) return member(answer, "result");
@@ -46,19 +50,23 @@ async function post(
     readonly body: string;
     readonly timeoutMs: number;
     readonly ask: typeof fetch;
+    readonly bitsMax: number | undefined;
   },
 ): Promise<unknown> {
-  try {
-    const response = await request.ask(url, {
+  const { body, bitsMax } = request;
+  const send = (stamp: Readonly<Record<string, string>>): Promise<Response> =>
+    request.ask(url, {
       method: "POST",
-      headers: { "content-type": "application/json" },
-      body: request.body,
+      headers: { "content-type": "application/json", ...stamp },
+      body,
       signal: AbortSignal.timeout(request.timeoutMs),
     });
+  try {
+    const response = await sendStamped(send, { target: "", body, bitsMax });
     const answer: unknown = await response.json();
     if (isRecord(answer) && answer["jsonrpc"] === "2.0") return answer;
   } catch (cause) {
-    throw unreachable(url, cause);
+    throw cause instanceof ClientError ? cause : unreachable(url, cause);
   }
   throw unreachable(url);
 }

@@ -17,6 +17,7 @@ export type ExitCode = (typeof exitCodes)[keyof typeof exitCodes];
 const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["NODE_UNREACHABLE", exitCodes.nodeUnreachable],
   ["ANSWER_MALFORMED", exitCodes.nodeUnreachable],
+  ["STAMP_TOO_HARD", exitCodes.nodeUnreachable],
   ["RPC_REFUSED", exitCodes.failedOnChain],
   ["QUERY_REFUSED", exitCodes.failedOnChain],
   ["TX_FAILED", exitCodes.failedOnChain],

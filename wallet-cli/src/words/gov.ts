@@ -81,9 +81,14 @@ export const govSentences: readonly Sentence[] = [
     membershipWires.setStatusWire,
     ({ operator, status }) => `${statusText.get(status) ?? "changes"} the cluster of ${operator}`,
   ),
-  sentence(membershipWires.updateParamsWire, ({ params }) =>
-    params.admission === membershipWires.admission.open
-      ? "opens the network to everybody who has stake"
-      : "lets only admitted clusters validate",
+  sentence(
+    membershipWires.updateParamsWire,
+    ({ params }) =>
+      (params.admission === membershipWires.admission.open
+        ? "opens the network to everybody who has stake"
+        : "lets only admitted clusters validate") +
+      (params.identityWorkBits === 0
+        ? ""
+        : `, with ${params.identityWorkBits} bits of identity work for new clusters`),
   ),
 ];

@@ -3,6 +3,7 @@
  * method runs is answered as CometBFT's handlers do.
  */
 import type { IncomingMessage } from "node:http";
+import type { Stamp } from "@pyralog/chain/stamps";
 import type { Timers } from "#ports";
 import type { Dispatcher } from "./dispatcher.ts";
 import { endpointsPage } from "./endpoints-page.ts";
@@ -13,14 +14,22 @@ import {
   remoteOf,
   RequestBodies,
   RpcError,
+  stampOf,
+  stampReply,
   type ClientMemory,
   type HttpReply,
   type RpcSettings,
+  type StampGuard,
 } from "#api/http";
 import { joinedCalls } from "./joined-calls.ts";
 import { takeFromQuery } from "./params.ts";
-import { requestsFromBody } from "./request.ts";
+import { requestsFromBody, type RpcRequest } from "./request.ts";
 import type { Route } from "./route.ts";
+
+interface ReadRequest {
+  readonly body: string;
+  readonly stamp: Stamp | undefined;
+}
 
 /** Answers of the URI form have no id to repeat. */
 const uriId = "-1";
@@ -35,6 +44,7 @@ export class HttpHandler {
   readonly #settings: RpcSettings;
   readonly #timers: Timers;
   readonly #bodies: RequestBodies;
+  readonly #guard: StampGuard | undefined;
 
   constructor(options: {
     readonly readiness: () => Promise<Readiness>;
@@ -42,7 +52,9 @@ export class HttpHandler {
     readonly settings: RpcSettings;
     readonly held: ClientMemory;
     readonly timers: Timers;
+    readonly guard?: StampGuard | undefined;
   }) {
+    this.#guard = options.guard;
     this.#readinessNow = options.readiness;
     this.#dispatcher = options.dispatcher;
     this.#settings = options.settings;
@@ -52,26 +64,47 @@ export class HttpHandler {
   }
 
   async reply(request: IncomingMessage): Promise<HttpReply> {
-    const [path = "/", ...queries] = (request.url ?? "/").split("?");
+    const { url = "/" } = request;
+    const [path = "/", ...queries] = url.split("?");
     if (path === "/livez") return { status: 200, type: plainText, body: "ok\n" };
     if (path === "/readyz") return await this.#readiness();
     if (path === "/websocket") return { status: 400, type: plainText, body: "Bad Request\n" };
+    return await this.#replyToCall(request, { url, path, queries });
+  }
+
+  async #replyToCall(
+    request: IncomingMessage,
+    { url, path, queries }: { url: string; path: string; queries: readonly string[] },
+  ): Promise<HttpReply> {
     const method = path.slice(1);
     const route = this.#dispatcher.routes.get(method);
     if (path !== "/" && route === undefined) return notFound;
-    const body = await this.#bodies.read(request);
-    if (typeof body !== "string") return body;
+    const read = await this.#read(request, route === undefined ? "" : url.slice(1));
+    if ("status" in read) return read;
+    const { body } = read;
     const caller = { remote: remoteOf(request), client: undefined };
     if (route !== undefined) {
       const query = [queries.join("?"), formOf(request, body)].join("&");
       return await this.#replyToUri({ method, route }, { query, caller });
     }
     if (body === "") return this.#page(request.headers.host ?? "");
-    return await this.#replyToBody(body, caller);
+    return await this.#replyToBody(read, caller);
+  }
+
+  /** The body, or a refusal. A stamp is checked before the body is read. */
+  async #read(request: IncomingMessage, target: string): Promise<ReadRequest | HttpReply> {
+    const guard = isHealthCheck(request) ? undefined : this.#guard;
+    const admitted = guard && (await guard.admit(stampOf(request)));
+    if (admitted?.kind === "refused") return stampReply(admitted.error);
+    const body = await this.#bodies.read(request);
+    if (typeof body !== "string") return body;
+    const stamp = admitted?.value;
+    const refusal = stamp && guard?.checkRequest(stamp, { target, body });
+    return refusal === undefined ? { body, stamp } : stampReply(refusal);
   }
 
   async #replyToBody(
-    body: string,
+    { body, stamp }: ReadRequest,
     caller: { readonly remote: string; readonly client: undefined },
   ): Promise<HttpReply> {
     const requests = requestsFromBody(body, this.#settings.batchRequestsMax);
@@ -80,9 +113,18 @@ export class HttpHandler {
       const status = requests.error.code === "PARSE" ? 500 : 200;
       return { status, type: json, body: errorToText(undefined, requests.error) };
     }
+    const refusal = stamp && this.#guard?.checkBatch(stamp, requests.value.length);
+    if (refusal !== undefined) return stampReply(refusal);
+    return await this.#replyToRequests(requests.value, caller);
+  }
+
+  async #replyToRequests(
+    requests: readonly RpcRequest[],
+    caller: { readonly remote: string; readonly client: undefined },
+  ): Promise<HttpReply> {
     const texts: string[] = [];
     let cacheable = true;
-    const groups = joinedCalls(requests.value, (method) => this.#isJoined(method));
+    const groups = joinedCalls(requests, (method) => this.#isJoined(method));
     for (const [index, joined] of groups.entries()) {
       if (index > 0) await this.#timers.pause();
       const asked = joined.map((request) => this.#dispatcher.reply(request, caller));
@@ -147,6 +189,12 @@ const tooLarge: HttpReply = {
   ),
   close: true,
 };
+
+/** `/health` needs no stamp, unless it comes with arguments that would have to be parsed. */
+function isHealthCheck({ url, headers }: IncomingMessage): boolean {
+  const hasBody = (headers["content-length"] ?? "0") !== "0" || "transfer-encoding" in headers;
+  return url === "/health" && !hasBody;
+}
 
 /** Arguments may also come as a form. */
 function formOf({ headers }: IncomingMessage, body: string): string {

@@ -2,12 +2,14 @@
  * The listener that clients of the chain talk to: JSON-RPC over POST, methods as paths, WebSocket,
  * and the two health checks. It decides nothing; every answer is the backend's.
  */
+import { stampHeader } from "@pyralog/chain/stamps";
 import { noMetrics, type Clock, type Log, type Metrics, type Timers } from "#ports";
 import type { RpcBackend } from "./backend.ts";
 import { Dispatcher } from "./dispatcher.ts";
-import { replyToFrame } from "./frame.ts";
+import { replyToFrame, replyToStampedFrame } from "./frame.ts";
 import {
   createListener,
+  createStampGuard,
   ClientMemory,
   limits,
   WebSocketHandler,
@@ -73,13 +75,18 @@ export function serveRoutes(
   const { routes, readiness, left, settings, clock, timers, log } = options;
   const { metrics = noMetrics, held = new ClientMemory() } = options;
   const dispatcher = new Dispatcher({ routes, clock, log, metrics });
-  const http = new HttpHandler({ readiness, dispatcher, settings, held, timers });
+  const guard = createStampGuard(settings.stamps, { clock, timers });
+  const http = new HttpHandler({ readiness, dispatcher, settings, held, timers, guard });
   const world = { held, clock, timers, log };
   const sockets = new WebSocketHandler({
     ...world,
-    replyTo: (text, client) => replyToFrame(dispatcher, { text, client }),
+    replyTo: (text, client) =>
+      guard === undefined
+        ? replyToFrame(dispatcher, { text, client })
+        : replyToStampedFrame(dispatcher, { text, client, guard }),
     left,
     bodyBytesMax: settings.bodyBytesMax,
   });
-  return createListener({ ...world, settings, http, sockets, socketPath: "/websocket" });
+  const allowed = guard === undefined ? settings : { ...settings, headers: [stampHeader] };
+  return createListener({ ...world, settings: allowed, http, sockets, socketPath: "/websocket" });
 }

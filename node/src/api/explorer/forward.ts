@@ -2,6 +2,7 @@
 import { request as plain, type IncomingMessage, type ServerResponse } from "node:http";
 import { request as secure, type RequestOptions } from "node:https";
 import { pipeline } from "node:stream/promises";
+import { stampHeader } from "@pyralog/chain/stamps";
 import { limits } from "./limits.ts";
 import { jsonHeaders, Refusal } from "./reply.ts";
 
@@ -19,6 +20,7 @@ interface Forwarded {
   readonly body: Uint8Array;
   /** The visitor's own. */
   readonly authorization?: string | undefined;
+  readonly stamp?: string | undefined;
   /** Whether the visitor is on another machine, which a loopback upstream cannot see. */
   readonly isRemote?: boolean;
 }
@@ -42,10 +44,11 @@ export class Forwarder {
 }
 
 function ask(forwarded: Forwarded, response: ServerResponse): Promise<IncomingMessage> {
-  const { upstream, path, body, authorization } = forwarded;
+  const { upstream, path, body, authorization, stamp } = forwarded;
   const headers = {
     "content-type": "application/json",
     ...(authorization === undefined ? {} : { authorization }),
+    ...(stamp === undefined ? {} : { [stampHeader]: stamp }),
     ...(forwarded.isRemote === true ? { "grpc-metadata-remote-visitor": "true" } : {}),
   };
   const send = upstream.url.startsWith("https:") ? secure : plain;

@@ -1,7 +1,15 @@
 /** Routes the explorer's requests. No response allows another origin to read it. */
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { NetworkMap, NodeView, Site } from "@pyralog/explorer/api";
-import { closed, listening, type RpcServer } from "#api/http";
+import { stampStatus } from "@pyralog/chain/stamps";
+import {
+  closed,
+  listening,
+  stampOf,
+  type RpcServer,
+  type StampGuard,
+  type StampRefusal,
+} from "#api/http";
 import { isLoopback, type ExplorerConfig } from "#config";
 import type { Log } from "#ports";
 import { isInAudience, isKnownHost, isLocal, isSameOrigin, type AccessRules } from "./access.ts";
@@ -23,6 +31,7 @@ export interface ExplorerParts {
   readonly view: () => Promise<NodeView>;
   /** Pays an address. Rejects with a message for the visitor. */
   readonly faucet: ((address: string) => Promise<void>) | undefined;
+  readonly faucetGuard?: StampGuard | undefined;
   readonly log: Log;
 }
 
@@ -163,15 +172,22 @@ class Handler {
     if (!rpcMethods.has(method)) throw new Refusal(403, "Send this call to the chain's RPC port.");
     // Written anew, so that the RPC cannot read another method in it than the one that was checked.
     const body = Buffer.from(JSON.stringify({ jsonrpc: "2.0", id, method, params }));
-    return this.#toChain.forward(response, { upstream: chain.rpc, path: "/", body });
+    const stamp = stampOf(request);
+    return this.#toChain.forward(response, { upstream: chain.rpc, path: "/", body, stamp });
   }
 
   async #faucet(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { faucet, settings } = this.#parts;
+    const { faucet, faucetGuard: guard, settings } = this.#parts;
     if (faucet === undefined || !isLocal(request.headers, settings)) {
       throw new Refusal(403, "Only a local development network has a faucet.");
     }
-    const { address } = objectFrom(await this.#read(request, limits.rpcBytesMax));
+    const stamp = await guard?.admit(stampOf(request));
+    if (stamp?.kind === "refused") return demandStamp(response, stamp.error);
+    const body = await this.#read(request, limits.rpcBytesMax);
+    const stamped = { target: "api/faucet", body: body.toString() };
+    const refusal = stamp && guard?.checkRequest(stamp.value, stamped);
+    if (refusal !== undefined) return demandStamp(response, refusal);
+    const { address } = objectFrom(body);
     if (typeof address !== "string" || !/^[a-z0-9]{40,90}$/i.test(address)) {
       throw new Refusal(400, "Name the address to pay.");
     }
@@ -198,6 +214,11 @@ class Handler {
       this.#bytesHeld -= bytes;
     }
   }
+}
+
+function demandStamp(response: ServerResponse, refusal: StampRefusal): void {
+  response.statusCode = stampStatus;
+  sendJson(response, refusal);
 }
 
 function pathOf({ url = "/" }: IncomingMessage): string {

@@ -11,4 +11,6 @@ export { closed, listening } from "./listening.ts";
 export { RequestBodies } from "./request-bodies.ts";
 export { answerToText, errorToText, JsonText, type Answer } from "./response.ts";
 export { numberOfCode, refusal, RpcError } from "./rpc-error.ts";
+export { createStampGuard, stampOf, type StampGuard, type StampRefusal } from "./stamp-guard.ts";
+export { stampRefusalToText, stampReply } from "./stamp-reply.ts";
 export { remoteOf, WebSocketHandler } from "./websocket-handler.ts";

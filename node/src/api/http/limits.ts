@@ -1,5 +1,6 @@
 /** What one node gives to all its clients together, and to each. */
 import { assert } from "@pyralog/chain/base";
+import type { StampPolicy } from "@pyralog/chain/stamps";
 
 /** Where clients connect, and who may. */
 export interface ListenerSettings {
@@ -22,6 +23,7 @@ export interface RpcSettings extends ListenerSettings {
   readonly subscriptionClientsMax: number;
   readonly subscriptionsPerClientMax: number;
   readonly broadcastCommitTimeoutMs: number;
+  readonly stamps?: StampPolicy;
 }
 
 export const limits = {

@@ -49,6 +49,7 @@ export function chainListeners(config: ChainConfig): readonly (readonly [string,
 export function chainConflicts(config: {
   readonly chain: ChainConfig;
   readonly stateSync: { readonly isEnabled: boolean };
+  readonly rpc: { readonly stamps: { readonly bits: number } };
   readonly mempool: { readonly recheck: boolean };
   readonly paths: { readonly home: string; readonly configToml: string };
 }): readonly Mistake[] {
@@ -62,6 +63,10 @@ export function chainConflicts(config: {
     !config.mempool.recheck && {
       problem: "excludes mempool.recheck = false",
       remedy: "turn it on: sequences of pending transactions are counted in the recheck",
+    },
+    config.rpc.stamps.bits > 0 && {
+      problem: "excludes rpc.stamp_bits: CometBFT serves the RPC, and knows no request stamps",
+      remedy: "set rpc.stamp_bits = 0, or keep the embedded engine",
     },
     existsSync(failover) && {
       problem: `excludes failover, which ${failover} turns on`,

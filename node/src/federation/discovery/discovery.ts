@@ -7,7 +7,14 @@ import type { ClusterId, Disk, NodeAddress, PeerId } from "#ports";
 import { GossipDriver, millisecondsOf, type GossipParts } from "./gossip-driver.ts";
 import { isDue, sample, type AddressBook, type Entry } from "./machine/address-book.ts";
 import { discoveryLimits as limits } from "./machine/limits.ts";
-import { signRecord, verifyRecord, type ClusterRecord, type Profile } from "./machine/record.ts";
+import {
+  signRecord,
+  verifyRecord,
+  workSubject,
+  type ClusterRecord,
+  type Profile,
+} from "./machine/record.ts";
+import { ownWork } from "./own-work.ts";
 import { saveBook } from "./saved-book.ts";
 
 export interface DiscoveryParts extends GossipParts {
@@ -15,6 +22,8 @@ export interface DiscoveryParts extends GossipParts {
   readonly profile: Profile;
   readonly nodeSecret: Uint8Array;
   readonly seeds: () => readonly NodeAddress[];
+  /** The identity work that the node's chain demands now. */
+  readonly workBits?: () => number;
   /** The current records of the other nodes, after a change. */
   readonly changed: (records: readonly ClusterRecord[]) => void;
   /** A fault of this node's own, not a peer's. */
@@ -35,6 +44,10 @@ export class Discovery {
   #own: ClusterRecord;
   #clusterSecret: Uint8Array | undefined;
   #published: ClusterRecord | undefined;
+  #workBits = 0;
+  #workNonce = 0n;
+  #solving: Promise<void> | undefined;
+  #isStopped = false;
   #changesSeen = -1;
   #quietRounds = 0;
   #saving: Promise<void> | undefined;
@@ -59,13 +72,15 @@ export class Discovery {
   }
 
   start(): void {
+    this.#followWork();
     this.#schedule(0);
   }
 
   async stop(): Promise<void> {
     this.#cancelRound?.();
     this.#cancelRound = undefined;
-    await this.#saving;
+    this.#isStopped = true;
+    await Promise.all([this.#saving, this.#solving]);
   }
 
   /** From now on the node's record names its cluster. */
@@ -77,6 +92,7 @@ export class Discovery {
 
   /** One round of gossip. `start` repeats it. */
   async round(): Promise<void> {
+    this.#followWork();
     const { nowMs, book } = this;
     const ageMs = limits.recordLifeMs - (this.#own.expiresMs - nowMs);
     // Gossip brings back a record from before a restart if the clock has since been set back.
@@ -102,6 +118,25 @@ export class Discovery {
     const record = found === undefined ? undefined : verifyRecord(crypto, found);
     if (record?.kind !== "ok" || record.value.cluster !== cluster) return;
     this.book.offer(record.value, { source: this.#own.node, nowMs: this.nowMs });
+  }
+
+  #followWork(): void {
+    const { profile, self, failed } = this.#parts;
+    const bits = this.#parts.workBits?.() ?? 0;
+    if (bits === this.#workBits) return;
+    this.#workBits = bits;
+    this.book.demandWork({ chainId: profile.chainId, bits, self });
+    if (this.#own.workBits < bits) this.#solving = this.#solve(bits).catch(failed);
+  }
+
+  async #solve(bits: number): Promise<void> {
+    const subject = workSubject(this.#own);
+    const isWanted = (): boolean => !this.#isStopped && this.#workBits === bits;
+    const nonce = await ownWork({ ...this.#parts, subject }, { bits, isWanted });
+    if (nonce === undefined || !isWanted()) return;
+    this.#workNonce = nonce;
+    this.#own = this.#issue();
+    this.#hurry();
   }
 
   async #call(peer: NodeAddress): Promise<string | undefined> {
@@ -142,6 +177,7 @@ export class Discovery {
       profile,
       nodeSecret,
       clusterSecret: this.#clusterSecret,
+      workNonce: this.#workNonce,
       sequence: Math.max(nowMs, (this.book.get(self)?.record.sequence ?? 0) + 1),
       expiresMs: nowMs + limits.recordLifeMs,
     });

@@ -3,6 +3,7 @@ import { concatBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import type { RpcCall } from "@pyralog/chain/light";
 import { JsonNode } from "@pyralog/chain/types";
 import { reasonOf } from "../reason-of.ts";
+import { fetchStamped } from "./fetch-stamped.ts";
 
 /** For the response's headers; a large body then has more time. */
 const answerMsMax = 10_000;
@@ -17,13 +18,20 @@ export async function callRpc(url: string, call: RpcCall): Promise<Result<unknow
   const expire = (): void => abort.abort(new Error("timed out"));
   let timer = setTimeout(expire, answerMsMax);
   try {
-    const response = await fetch(url, {
+    const body = JSON.stringify({
+      jsonrpc: "2.0",
+      id: 1,
+      method: call.method,
+      params: call.params,
+    });
+    const init = {
       method: "POST",
       headers: { "content-type": "application/json" },
-      body: JSON.stringify({ jsonrpc: "2.0", id: 1, method: call.method, params: call.params }),
+      body,
       redirect: "error",
       signal: abort.signal,
-    });
+    } as const;
+    const response = await fetchStamped(url, { target: "", body, init });
     clearTimeout(timer);
     timer = setTimeout(expire, bodyMsMax);
     return resultOf(await textOf(response), response.status);

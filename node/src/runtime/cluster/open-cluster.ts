@@ -7,6 +7,7 @@ import { PortError, type ObservedWire } from "#ports";
 import type { ChainEngine } from "#validator/engine";
 import type { RunningFailover } from "../failover/failover.ts";
 import { federationOrderOf } from "../federation/federation-order.ts";
+import { followWorkBits } from "../federation/follow-work-bits.ts";
 import { startDiscovery } from "../federation/start-discovery.ts";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { MetricsRegistry } from "../metrics/metrics.ts";
@@ -83,7 +84,10 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
       : endorseNode(side.crypto, { agentSecret: chain.agentSecret, chainId, node: nodeKey.peerId });
   const cluster = await startCluster({
     setup,
-    federation: federationOrderOf(config, { chainId, endorsement }),
+    federation: {
+      ...federationOrderOf(config, { chainId, endorsement }),
+      workBits: followWorkBits(side.engine, { ...run, log: gateway.log }),
+    },
     wire,
     log: run.logOptions,
     links,
@@ -102,11 +106,14 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
   run.closing.unshift(() => Promise.resolve(endAudits()));
 }
 
-async function discoverPeers(run: Run, { crypto, wire }: ChainSide): Promise<void> {
+async function discoverPeers(run: Run, { crypto, wire, engine }: ChainSide): Promise<void> {
   const { config, genesis, nodeKey } = run.setup;
   const running = await startDiscovery({
     ...run,
-    order: federationOrderOf(config, { chainId: genesis.chainId, endorsement: undefined }),
+    order: {
+      ...federationOrderOf(config, { chainId: genesis.chainId, endorsement: undefined }),
+      workBits: followWorkBits(engine, { ...run, log: run.logs.module("p2p") }),
+    },
     secretKey: nodeKey.secretKey,
     crypto,
     log: run.logs.module("p2p"),

@@ -12,7 +12,8 @@ import {
   type TcpAddress,
 } from "#config";
 import type { NodeInfo } from "#api/comet";
-import type { Logs } from "#io";
+import { createStampGuard } from "#api/http";
+import { systemClock, systemTimers, type Logs } from "#io";
 import type { Node } from "#validator/drivers";
 import type { RunningFailover } from "../failover/failover.ts";
 import { wildcards } from "../cluster/client-urls.ts";
@@ -86,6 +87,10 @@ export async function openExplorer(run: Run, chain?: ChainSide): Promise<Cluster
     },
     view: async () => (await local()).own,
     faucet: chain?.isDev === true ? parentFaucet() : undefined,
+    faucetGuard: createStampGuard(explorer.faucetStamps, {
+      clock: systemClock,
+      timers: systemTimers,
+    }),
     log,
   });
   try {

@@ -9,6 +9,8 @@ export interface FederationOrder {
   readonly advertised: TcpAddress;
   readonly seeds: readonly PeerAddress[];
   readonly profile: Omit<Profile, "address">;
+  /** The chain's difficulty of identity work, in memory that the threads share. */
+  readonly workBits?: Int32Array;
   /** The address book's. */
   readonly directory: string;
 }

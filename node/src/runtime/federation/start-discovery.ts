@@ -110,6 +110,7 @@ async function start(options: DiscoveryOptions, listen: TcpAddress): Promise<Run
     prng: createPrng(Number(fromBigEndian(systemEntropy.bytes(4)))),
     profile: { ...order.profile, address: textFromTcpAddress({ ...order.advertised, port }) },
     nodeSecret: secretKey,
+    workBits: () => (order.workBits === undefined ? 0 : Atomics.load(order.workBits, 0)),
     seeds: () => seeds().map((seed) => ({ node: seed.peerId, address: textFromTcpAddress(seed) })),
     changed(records) {
       if (chainAddress === "") return;

@@ -69,7 +69,7 @@ const lines: readonly Line[] = [
   { name: "gov", version: 2, create: ({ gov }, version) => createGovModule(gov, version) },
   {
     name: "membership",
-    version: 3,
+    version: 4,
     create: ({ stake }, version) => createMembershipModule(stake, version),
   },
   {
@@ -158,6 +158,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["rollup", 2],
       ["compute", 1],
       ["privatecontracts", 1],
+      ["membership", 4],
     ]),
   ],
 ]);
@@ -189,6 +190,7 @@ function compose(versions: ModuleVersions, parts: NetworkParts): Composition {
   let blocked: readonly Address[] | undefined;
   const others: Others = {
     moduleNames,
+    hasIdentityWork: (versions.get("membership") ?? 0) >= 4,
     crypto: parts.crypto,
     isBlocked(address) {
       blocked ??= moduleNames().map(moduleAddress);

@@ -10,7 +10,7 @@ import { createCoinKeeper, isSendEnabled, type BankServices } from "@pyralog/gov
 import { distributionHooks, type DistributionServices } from "@pyralog/governance/distribution";
 import type { EvidenceServices } from "@pyralog/governance/evidence";
 import type { GovServices } from "@pyralog/governance/gov";
-import { clusterKeeper, isAdmitted } from "@pyralog/governance/membership";
+import { clusterKeeper, isAdmitted, requireJoined } from "@pyralog/governance/membership";
 import type { MintServices } from "@pyralog/governance/mint";
 import { createSlashingKeeper, slashingHooks } from "@pyralog/governance/slashing";
 import {
@@ -31,6 +31,8 @@ export interface Others {
   readonly moduleNames: () => readonly string[];
   /** Whether nobody may send there: a module's books would not know of it. */
   readonly isBlocked: (address: Address) => boolean;
+  /** Whether membership can demand work; before that, its check must cost no gas. */
+  readonly hasIdentityWork?: boolean;
   /** Nothing where nobody runs anything. */
   readonly crypto: Crypto | undefined;
 }
@@ -54,7 +56,8 @@ export interface ModuleKeepers {
 export function keepersOf(others: Others): ModuleKeepers {
   const { isBlocked, crypto } = others;
   const hooks: StakingHooks[] = [];
-  const staking: StakingServices = { coins, hooks, isAdmitted };
+  const entry = others.hasIdentityWork === true ? { requireEntry: requireJoined } : {};
+  const staking: StakingServices = { coins, hooks, isAdmitted, ...entry };
   const stake = createStakingKeeper(staking);
   const distribution = { coins, staking: stake, feeCollector, isBlocked };
   // Rewards are settled before anything else looks at changed stake.

@@ -24,3 +24,10 @@ export async function fetchAdmission(rpc: Rpc): Promise<"open" | "admitted"> {
   const { params } = await queryApp(rpc, { path: path("Params"), method, request: {} });
   return params.admission === membershipWires.admission.open ? "open" : "admitted";
 }
+
+/** What a new cluster must solve; 0 where the network demands no work. */
+export async function fetchIdentityWorkBits(rpc: Rpc): Promise<number> {
+  const method = queryWires.Params;
+  const { params } = await queryApp(rpc, { path: path("Params"), method, request: {} });
+  return params.identityWorkBits;
+}

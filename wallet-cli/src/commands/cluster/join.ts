@@ -5,6 +5,7 @@ import { plain } from "#render";
 import type { Context } from "../context.ts";
 import { findOperator, operatorAddress } from "../stake/find-operator.ts";
 import { act, actorOf } from "../tx/act.ts";
+import { identityWorkFor } from "./identity-work.ts";
 
 const statuses: ReadonlyMap<number, string> = new Map(
   Object.entries(membershipWires.clusterStatus).map(([name, status]) => [status, name]),
@@ -47,7 +48,8 @@ export async function joinNetwork(
   const { joinWire } = membershipWires;
   const endpoints = asked.endpoints.split(",").filter((endpoint) => endpoint !== "");
   const operator = operatorAddress(actor.bytes, actor.chain);
-  const value = joinWire.encode({ ...asked, operator, endpoints });
+  const workNonce = await identityWorkFor(context, { operator, chainId: actor.chain.chainId });
+  const value = joinWire.encode({ ...asked, operator, endpoints, workNonce });
   const messages = [{ typeUrl: `/${joinWire.name}`, value }];
   await act(context, { actor, messages, changes: [{ kind: "join", operator }] });
 }

@@ -13,6 +13,7 @@ import { loadCrypto } from "#keystore";
 import { amountFromText, bothFromAmount, plain, type Unit } from "#render";
 import { withoutPoint } from "#words";
 import { agentKeyFromText } from "../cluster/agent.ts";
+import { identityWorkFor, solveIdentityWork } from "../cluster/identity-work.ts";
 import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { readInputFile } from "../json-input.ts";
@@ -42,9 +43,10 @@ export async function register(context: Context, asked: NewCluster): Promise<voi
   const registration = registrationFrom(context, { asked, signer: { ...actor, prefix, units } });
   const { name, stake, agentFunds, consensusKey: publicKey } = registration;
   const operator = operatorAddress(actor.bytes, actor.chain);
+  const workNonce = await identityWorkFor(context, { operator, chainId: actor.chain.chainId });
   await act(context, {
     actor,
-    messages: registrationMessages(registration, new Addresses(prefix)),
+    messages: registrationMessages({ ...registration, workNonce }, new Addresses(prefix)),
     spent: [{ denom: stake.denom, amount: stake.amount + agentFunds }],
     changes: [
       { kind: "create", operator, name, tokens: stake.amount, publicKey },
@@ -75,7 +77,10 @@ export async function signGenTx(
   );
   const [{ secretKey }, crypto] = await Promise.all([context.unlock(name), loadCrypto()]);
   const operatorKey = crypto.secp256k1PublicKey(secretKey);
-  const unsigned = { ...wanted, agentFunds, chainId, peer: asked.peer, operatorKey };
+  const operator = addresses.operators.text(wanted.operator);
+  const work = { operator, chainId, bits: terms.identityWorkBits };
+  const workNonce = await solveIdentityWork(context, work);
+  const unsigned = { ...wanted, agentFunds, workNonce, chainId, peer: asked.peer, operatorKey };
   const digest = genTxDigest(unsigned, addresses);
   const signature = crypto.signSecp256k1Digest({ secretKey, digest });
   const json = genTxToJson({ ...unsigned, signature }, addresses);

@@ -29,10 +29,18 @@ export interface Version {
   readonly sequence: number;
 }
 
+interface WorkDemand {
+  readonly chainId: string;
+  readonly bits: number;
+  /** This node's own record is kept while it solves. */
+  readonly self: PeerId;
+}
+
 export class AddressBook {
   readonly #entries = new Map<PeerId, Entry>();
   readonly #recordsMax: number;
   #changes = 0;
+  #demand: WorkDemand = { chainId: "", bits: 0, self: "" };
 
   constructor(recordsMax: number = limits.addressBookRecordsMax) {
     this.#recordsMax = recordsMax;
@@ -55,8 +63,22 @@ export class AddressBook {
     return this.#entries.get(node);
   }
 
-  /** Whether the record was kept: it is current, newer than the known one, and there is room. */
+  /**
+   * From now on, records of this chain need so much identity work. Nodes that were reached stay
+   * until their records expire, which gives them time to solve.
+   */
+  demandWork(demand: WorkDemand): void {
+    this.#demand = demand;
+    for (const { record, standing } of this.entries) {
+      if (standing !== "heard" || this.#hasWork(record)) continue;
+      this.#entries.delete(record.node);
+      this.#changes++;
+    }
+  }
+
+  /** Whether the record was kept: it has its work, is current, is newer, and there is room. */
   offer(record: ClusterRecord, from: { readonly source: PeerId; readonly nowMs: number }): boolean {
+    if (!this.#hasWork(record)) return false;
     const lifeMs = record.expiresMs - from.nowMs;
     if (lifeMs <= 0 || lifeMs > limits.recordLifeMs + limits.clockSkewMsMax) return false;
     const known = this.#entries.get(record.node);
@@ -131,6 +153,11 @@ export class AddressBook {
           ? delayOf(one) - delayOf(other)
           : one.failures - other.failures,
       );
+  }
+
+  #hasWork({ chainId, workBits, node }: ClusterRecord): boolean {
+    const demand = this.#demand;
+    return chainId !== demand.chainId || workBits >= demand.bits || node === demand.self;
   }
 
   #update(node: PeerId, change: (entry: Entry) => Entry): void {

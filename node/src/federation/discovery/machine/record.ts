@@ -18,9 +18,11 @@ import {
   message,
   safeUint64,
   string,
+  uint64,
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { secp256k1Address, sha256, type Crypto } from "@pyralog/chain/crypto";
+import { identitySubject, workBits } from "@pyralog/chain/stamps";
 import { peerIdFromPublicKey, tcpAddressFromText } from "#config";
 import type { ClusterId, PeerId } from "#ports";
 import { discoveryLimits } from "./limits.ts";
@@ -41,6 +43,8 @@ const bodyWire = message("pyralog.federation.RecordBody", {
   expiresMs: safeUint64(9),
   agentKey: bytes(10),
   agentSignature: bytes(11),
+  /** Identity work for the chain and the node key, where the chain demands it. */
+  workNonce: uint64(12),
 });
 type Body = MessageValue<typeof bodyWire>;
 
@@ -61,6 +65,8 @@ export interface ClusterRecord extends Omit<Profile, keyof Endorsement> {
   readonly cluster: ClusterId;
   /** The account that endorsed the node; empty if none did. */
   readonly agent: Uint8Array;
+  /** The identity work that the record shows. */
+  readonly workBits: number;
   readonly sequence: number;
   readonly expiresMs: number;
   readonly encoded: Uint8Array;
@@ -88,13 +94,22 @@ export function signRecord(
     readonly clusterSecret: Uint8Array | undefined;
     readonly sequence: number;
     readonly expiresMs: number;
+    readonly workNonce?: bigint;
   },
 ): Uint8Array {
-  const { profile, nodeSecret, clusterSecret, sequence, expiresMs } = parts;
+  const { profile, nodeSecret, clusterSecret, sequence, expiresMs, workNonce = 0n } = parts;
   const nodeKey = crypto.ed25519PublicKey(nodeSecret);
   const clusterKey =
     clusterSecret === undefined ? emptyBytes : crypto.ed25519PublicKey(clusterSecret);
-  const fields = { ...bodyWire.empty(), ...profile, nodeKey, clusterKey, sequence, expiresMs };
+  const fields = {
+    ...bodyWire.empty(),
+    ...profile,
+    nodeKey,
+    clusterKey,
+    sequence,
+    expiresMs,
+    workNonce,
+  };
   const body = bodyWire.encode(fields);
   const sign = (secretKey: Uint8Array): Uint8Array =>
     crypto.signEd25519({ secretKey, message: concatBytes([domain, body]) });
@@ -124,7 +139,7 @@ export function verifyRecord(
   const encoded = Uint8Array.from(given);
   const decoded = decode(encoded);
   if (decoded === undefined || !isWellFormed(decoded.fields)) return refused("RECORD_MALFORMED");
-  const { nodeKey, clusterKey, agentKey, agentSignature, ...rest } = decoded.fields;
+  const { nodeKey, clusterKey, agentKey, agentSignature, workNonce, ...rest } = decoded.fields;
   const signed = concatBytes([domain, decoded.body]);
   const isSigned = (publicKey: Uint8Array, signature: Uint8Array): boolean =>
     crypto.verifyEd25519({ publicKey, signature, message: signed });
@@ -143,7 +158,12 @@ export function verifyRecord(
   }
   const cluster = hasCluster ? clusterIdFromKey(clusterKey) : "";
   const agent = hasAgent ? secp256k1Address(agentKey) : emptyBytes;
-  return ok({ ...rest, node, cluster, agent, encoded });
+  const bits = rest.chainId === "" ? 0 : workBits(workSubject({ ...rest, node }), workNonce);
+  return ok({ ...rest, node, cluster, agent, workBits: bits, encoded });
+}
+
+export function workSubject(of: { readonly chainId: string; readonly node: PeerId }): string {
+  return identitySubject({ role: "node", name: of.node, chainId: of.chainId });
 }
 
 function endorsed(parts: { readonly chainId: string; readonly node: PeerId }): Uint8Array {
