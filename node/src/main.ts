@@ -19,6 +19,7 @@ const init = program
   .command("init [moniker]")
   .description("create a node's home: settings, keys and a genesis file")
   .option("--chain-id <id>", "start a new chain with this node as its only validator")
+  .option("--consensus <name>", "the consensus engine of a new chain (default: tendermint)")
   .option("--genesis <file>", "join the chain of this genesis file")
   .option("--mode <mode>", "single, federated or network (default); moves an existing home on")
   .option("--json", "print one JSON object");

@@ -63,3 +63,4 @@ export {
   type ChosenEngine,
   type EngineName,
 } from "./engine/registry.ts";
+export { engineFeatures, featureRefusal, type EngineFeature } from "./engine/features.ts";

@@ -14,6 +14,7 @@ import { ChainError, type Facts } from "#base";
  * - `TRUST_INSUFFICIENT`: too little of the trusted power signed: trust a header in between first.
  * - `COMMIT_INVALID`: the new validators did not decide the block.
  * - `LAST_BLOCK_ID`: the trusted header does not name the earlier one.
+ * - `ENGINE_UNSUPPORTED`: the server has a certificate of another consensus engine, not a commit.
  * - `TRUST_HASH`: the server's header at the trusted height has another hash.
  * - `HEIGHT_TOO_OLD`: the height is too far below the trusted one to follow the hash chain.
  * - `SERVER_UNAVAILABLE`: the server does not answer, or lacks the height.
@@ -35,6 +36,7 @@ export type LightErrorCode =
   | "TRUST_INSUFFICIENT"
   | "COMMIT_INVALID"
   | "LAST_BLOCK_ID"
+  | "ENGINE_UNSUPPORTED"
   | "TRUST_HASH"
   | "HEIGHT_TOO_OLD"
   | "SERVER_UNAVAILABLE"

@@ -18,7 +18,7 @@ import {
   type Time,
   type ValidatorSet,
 } from "#types";
-import { lightError, type LightError } from "./light-error.ts";
+import { lightError, LightError } from "./light-error.ts";
 
 export interface SignedHeader {
   readonly header: Header;
@@ -112,6 +112,13 @@ function verifyDecided({
   crypto,
 }: Pick<Verification, "untrusted" | "crypto">): Result<void, LightError> {
   const { commit, header, validators } = untrusted;
+  if (commit.certificate !== undefined) {
+    const message =
+      "this chain's consensus engine does not support the light client: its blocks carry no " +
+      "signed commits; that needs tendermint or pos. Run a node of your own instead, with " +
+      "`pyralogd init --genesis FILE`";
+    return refused(new LightError({ code: "ENGINE_UNSUPPORTED", message }));
+  }
   const { chainId } = header;
   const { blockId } = commit;
   const decided = verifyCommitLight({

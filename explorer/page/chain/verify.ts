@@ -50,6 +50,7 @@ const trustingSecondsMax = 168n * 3_600n;
 const backwardsMax = 2_000n;
 const denominationsMax = 20;
 const inconclusive = new Set([
+  "ENGINE_UNSUPPORTED",
   "SERVER_UNAVAILABLE",
   "TRUST_EXPIRED",
   "HEIGHT_TOO_OLD",

@@ -58,8 +58,9 @@ function refuse(code: CommandError["code"], message: string): never {
   throw new CommandError({ code, message });
 }
 
-async function read(options: ExportOptions, { config }: NodeSetup): Promise<GenesisDocument> {
-  const { paths, state } = config;
+async function read(options: ExportOptions, setup: NodeSetup): Promise<GenesisDocument> {
+  const { paths, state } = setup.config;
+  const { engine } = setup.genesis;
   const places = ["application.db", "chain.db"].map((name) => join(paths.data, name));
   // To open a table is to make it where there is none.
   if (!places.every((place) => existsSync(place))) refuseEmpty(options);
@@ -73,7 +74,8 @@ async function read(options: ExportOptions, { config }: NodeSetup): Promise<Gene
     const chosen = choose(options, { states, history });
     const { time, validators } = await history.after(createHeight(chosen.version));
     const named = validators.map((validator) => ({ ...validator, name: "" }));
-    return finish(exportGenesis({ state: chosen, time, validators: named }));
+    const exported = finish(exportGenesis({ state: chosen, time, validators: named }));
+    return engine === undefined ? exported : { ...exported, engine };
   } finally {
     for (const table of tables) await table.close();
   }

@@ -59,7 +59,12 @@ export async function initWithoutChain({ home, settings, json }: Options): Promi
 export function refuseChainFlags(flags: {
   readonly chainId?: string;
   readonly genesis?: string;
+  readonly consensus?: string;
 }): void {
+  if (flags.consensus !== undefined) {
+    const message = "--consensus needs --mode network; the other modes have no chain";
+    throw new CommandError({ code: "ARGUMENT_INVALID", message });
+  }
   if (flags.chainId === undefined && flags.genesis === undefined) return;
   const message = "--chain-id and --genesis need --mode network; the other modes have no chain";
   throw new CommandError({ code: "ARGUMENT_INVALID", message });

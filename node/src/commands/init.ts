@@ -1,6 +1,7 @@
 /** Makes the home of a node: of a new chain with this one validator, or of a chain to join. */
 import { dirname, join } from "node:path";
 import { hexFromBytes } from "@pyralog/chain/base";
+import { engineNames, isEngineName } from "@pyralog/chain/consensus";
 import { GenesisNode } from "@pyralog/chain/execution";
 import {
   CommandError,
@@ -28,6 +29,8 @@ export interface InitOptions {
   readonly moniker?: string | undefined;
   /** The id of a new chain. */
   readonly chainId?: string;
+  /** The consensus engine of a new chain. */
+  readonly consensus?: string;
   /** The path of a genesis file to take over, with the upgrades.json beside it. */
   readonly genesis?: string;
   /** Written into the home's TOML files. */
@@ -62,10 +65,18 @@ export async function init(options: InitOptions): Promise<string> {
 }
 
 function genesisOf(
-  { genesis: file, chainId = chainIdDefault }: InitOptions,
+  { genesis: file, chainId = chainIdDefault, consensus }: InitOptions,
   validator: { readonly name: string; readonly key: ValidatorKey },
 ): { readonly genesis: string; readonly founded: FoundedChain | undefined } {
-  const founded = file === undefined ? foundChain({ chainId, ...validator }) : undefined;
+  if (consensus !== undefined && (file !== undefined || !isEngineName(consensus))) {
+    const remedy =
+      file === undefined
+        ? `write one of ${engineNames.join(", ")}`
+        : "the file of --genesis chooses the engine";
+    const message = `--consensus ${consensus} cannot be; ${remedy}`;
+    throw new CommandError({ code: "ARGUMENT_INVALID", message });
+  }
+  const founded = file === undefined ? foundChain({ chainId, consensus, ...validator }) : undefined;
   const genesis = founded?.genesis ?? readGenesisFile(file ?? "", `--genesis ${file}`);
   const problem = problemInGenesis(genesis);
   if (problem === undefined) return { genesis, founded };

@@ -1,11 +1,13 @@
 /** All that a node's home holds before it starts: settings, keys and genesis, checked together. */
 import { existsSync } from "node:fs";
 import { assert, ok, refused, type Result } from "@pyralog/chain/base";
+import { featureRefusal, type EngineFeature } from "@pyralog/chain/consensus";
 import { parseGenesis, type GenesisDocument, type TypesError } from "@pyralog/chain/types";
 import type { Upgrade } from "@pyralog/chain/execution";
 import type { Config } from "./config.ts";
 import { ConfigError, orThrow, refuseMistakes, type Mistake } from "./config-error.ts";
 import { loadEtcdAccess, type EtcdAccess } from "./etcd-access.ts";
+import { failoverPath } from "./failover.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
 import { loadNodeKey, loadValidatorKey, type NodeKey, type ValidatorKey } from "./keys.ts";
 import { checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
@@ -77,7 +79,7 @@ export function checkNode(sources: NodeSources): {
   const noHome = homeMistakes(sources.home);
   if (noHome.length > 0) return { setup: undefined, mistakes: noHome };
   const paths = homePaths(sources.home);
-  const { config, mistakes } = checkConfig(sources);
+  const { config, mistakes: ofConfig } = checkConfig(sources);
   const { mode } = config.general;
   if (mode !== "network") {
     const problem = "has no chain, which this command needs";
@@ -86,6 +88,8 @@ export function checkNode(sources: NodeSources): {
     return { setup: undefined, mistakes: [{ code: "VALUES_CONFLICT", ...named }] };
   }
   const genesis = loadGenesis(paths.genesis, sources.checkGenesis);
+  const unsupported = genesis.kind === "ok" ? unsupportedIn(config, genesis.value.genesis) : [];
+  const mistakes = [...ofConfig, ...unsupported];
   const upgrades = loadUpgrades(paths.upgrades);
   const nodeKey = loadNodeKey(paths.nodeKey);
   const validatorKey = loadValidatorKey(paths.validatorKey, config.general.keyPasswordFile);
@@ -119,6 +123,26 @@ export function checkNode(sources: NodeSources): {
 /** @throws ConfigError when there is no node's home, or a network's. */
 export function requireNodeHome(home: string): void {
   refuseMistakes(homeMistakes(home));
+}
+
+/** Settings that turn on what the chain's consensus engine cannot do. */
+function unsupportedIn(config: Config, genesis: GenesisDocument): readonly Mistake[] {
+  const { configToml: file, home } = config.paths;
+  const refuse = (
+    feature: EngineFeature,
+    setting: Pick<Mistake, "file" | "key" | "value" | "remedy">,
+  ): readonly Mistake[] => {
+    const problem = featureRefusal(genesis, feature);
+    return problem === undefined ? [] : [{ code: "VALUES_CONFLICT", ...setting, problem }];
+  };
+  const stateSync = { file, key: "statesync.enable", value: "true", remedy: "write false" };
+  const comet = { file, key: "chain.engine", value: '"cometbft"', remedy: 'write "embedded"' };
+  const failover = { file: failoverPath(home), key: "", value: "", remedy: "remove the file" };
+  return [
+    ...(config.stateSync.isEnabled ? refuse("state-sync", stateSync) : []),
+    ...(config.chain.engine === "cometbft" ? refuse("cometbft", comet) : []),
+    ...(existsSync(failover.file) ? refuse("failover", failover) : []),
+  ];
 }
 
 function homeMistakes(home: string): readonly Mistake[] {

@@ -28,6 +28,7 @@ export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
       dev: String(isDevChain(genesis.appState)),
       peer_id: nodeKey.peerId,
       crypto: cryptoName,
+      ...(genesis.engine === undefined ? {} : { consensus: genesis.engine.name }),
       // The home's upgrades.json, for `pyralogd join`.
       ...(upgrades === "" ? {} : { upgrades }),
       // Where an etcd elsewhere keeps the cluster's data.

@@ -2,10 +2,12 @@
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { EngineChoice } from "@pyralog/chain/types";
 import { chainEngines, modes, type ChainConfig, type Mode } from "@pyralog/node/config";
 import {
   basePortDefault,
   clustersMax,
+  consensusFrom,
   dataEngines,
   NetworkError,
   nodesPerCluster,
@@ -15,6 +17,8 @@ import {
 export interface StartFlags {
   readonly mode?: string;
   readonly chainEngine?: string;
+  readonly consensus?: string;
+  readonly consensusParam?: readonly string[];
   readonly dataEngine?: string;
   readonly clusters?: string;
   readonly nodes?: string;
@@ -28,6 +32,7 @@ export interface StartFlags {
 export interface StartOptions {
   readonly mode?: Mode;
   readonly chainEngine?: ChainConfig["engine"];
+  readonly consensus?: EngineChoice;
   readonly dataEngine?: DataEngine;
   readonly clusters: number | undefined;
   readonly nodes: number | undefined;
@@ -45,7 +50,9 @@ const portMax = 65_535 - 10 * clustersMax;
 /** @throws NetworkError `OPTION_INVALID` */
 export function startOptionsFrom(flags: StartFlags): StartOptions {
   const { clusters, nodes, genesis } = flags;
+  const consensus = consensusFrom(flags.consensus, flags.consensusParam ?? []);
   return {
+    ...(consensus === undefined ? {} : { consensus }),
     ...(flags.mode === undefined ? {} : { mode: modeFrom(flags.mode) }),
     ...(flags.chainEngine === undefined ? {} : { chainEngine: chainEngineFrom(flags.chainEngine) }),
     ...(flags.dataEngine === undefined ? {} : { dataEngine: dataEngineFrom(flags.dataEngine) }),

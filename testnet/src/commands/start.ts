@@ -5,6 +5,7 @@
  */
 import { join } from "node:path";
 import { Command } from "commander";
+import { engineNames } from "@pyralog/chain/consensus";
 import { unblockStdio } from "@pyralog/node/log";
 import {
   explainDisk,
@@ -41,6 +42,8 @@ export function startCommand(home: () => string): Command {
     .option("--clusters <n>", "validators, one cluster each, 1 to 16 (default: 4)")
     .option("--nodes <n>", "machines per cluster: 1, 3 or 5 (default: 1)")
     .option("--chain-engine <engine>", "embedded (default), or cometbft from the PATH")
+    .option("--consensus <name>", `${engineNames.join(", ")} (default: tendermint)`)
+    .option("--consensus-param <name=value...>", "parameters of the consensus engine")
     .option("--data-engine <engine>", "embedded (default), or etcd from the PATH")
     .option("--reset", "discard the network and start one with a new chain id")
     .option("--json", "one JSON object a line on standard output, the ready event first")

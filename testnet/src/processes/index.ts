@@ -35,3 +35,4 @@ export { Session, type SessionOptions } from "./session.ts";
 export { Yardstick } from "./yardstick.ts";
 export { isServing } from "./serving-nodes.ts";
 export { dataEngines, type DataEngine } from "./outside/etcd.ts";
+export { consensusFrom } from "./local-consensus.ts";

@@ -1,7 +1,7 @@
 /** The genesis of a local network: its token, its funded accounts, its validators, marked dev. */
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
 import { bech32FromBytes, bytesFromBech32 } from "@pyralog/chain/crypto";
-import { createAddress, parseGenesis } from "@pyralog/chain/types";
+import { createAddress, parseGenesis, type EngineChoice } from "@pyralog/chain/types";
 import { checkGenesis, genesisAppState, genesisConsensusParams } from "@pyralog/node/validator/app";
 import { validatorPublicKeyJson, type AgentKey, type ValidatorKey } from "@pyralog/node/config";
 import { mergePatch, type JsonValue } from "./merge-patch.ts";
@@ -26,6 +26,8 @@ export interface LocalGenesisOptions {
     readonly agent: AgentKey;
   }[];
   readonly patch: JsonValue;
+  /** What the consensus engine adds to the document, before the patch. */
+  readonly engine?: JsonValue;
   /** Sections of `app_state` that this network has otherwise, before the patch. */
   readonly sections?: JsonValue;
 }
@@ -68,7 +70,8 @@ export function localGenesis(options: LocalGenesisOptions): string {
     app_hash: "",
     app_state: mergePatch(mergePatch(appState(options), localParams), options.sections ?? {}),
   };
-  const text = `${JSON.stringify(mergePatch(document, patch), undefined, 2)}\n`;
+  const chosen = mergePatch(document, options.engine ?? {});
+  const text = `${JSON.stringify(mergePatch(chosen, patch), undefined, 2)}\n`;
   const problem = problemIn(text);
   if (problem === undefined) return text;
   throw patchInvalid(problem);
@@ -96,6 +99,12 @@ export function chainFromGenesis(text: string): LocalChain {
   const { chainId, appState: state } = genesis.value;
   const parsed: unknown = JSON.parse(state);
   return { chainId, ...identityIn({ app_state: parsed }) };
+}
+
+export function engineIn(text: string): EngineChoice | undefined {
+  const genesis = parseGenesis(text);
+  if (genesis.kind === "refused") throw genesis.error;
+  return genesis.value.engine;
 }
 
 /** How many validated from the beginning. */

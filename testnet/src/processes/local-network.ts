@@ -11,6 +11,8 @@ import {
   type Mode,
 } from "@pyralog/node/config";
 import type { Upgrade } from "@pyralog/chain/execution";
+import { featureRefusal } from "@pyralog/chain/consensus";
+import type { EngineChoice } from "@pyralog/chain/types";
 import { addAgentKeys } from "./agent-keys.ts";
 import {
   clearDevKeys,
@@ -23,12 +25,14 @@ import {
 import {
   chainFromGenesis,
   chainFromPatch,
+  engineIn,
   validatorsIn,
   localGenesis,
   patchFromText,
   type LocalChain,
 } from "./local-genesis.ts";
 import { foundFailover } from "./failover-homes.ts";
+import { consensusDifference, consensusPatch, refuseUnsupported } from "./local-consensus.ts";
 import type { JsonValue } from "./merge-patch.ts";
 import { loadNetworkFile, networkPath, type NetworkFile } from "./network-file.ts";
 import { NetworkError } from "./network-error.ts";
@@ -61,6 +65,8 @@ export interface NetworkOptions {
   readonly nodes?: number | undefined;
   /** By default the present one, or the embedded one. */
   readonly chainEngine?: ChainEngineName | undefined;
+  /** By default the present one, or Tendermint. */
+  readonly consensus?: EngineChoice | undefined;
   readonly reset: boolean;
   /** The path of a JSON merge patch onto the local genesis. */
   readonly genesisPatch: string | undefined;
@@ -85,7 +91,8 @@ export async function openLocalNetwork(asked: NetworkOptions): Promise<LocalNetw
   const { mode = "network", nodesPerCluster = 1 } = madeNetwork(home);
   const clusters = new Set(nodes.map((name) => placeOf(name).cluster)).size;
   const first = genesis === undefined ? clusters : validatorsIn(genesis);
-  const shape = { mode, clusters, first, nodes: nodesPerCluster };
+  const engine = genesis === undefined ? undefined : engineIn(genesis);
+  const shape = { mode, clusters, first, nodes: nodesPerCluster, engine };
   if (isGrowing(options, shape)) {
     const grown = {
       clusters: options.clusters ?? (mode === "single" ? clustersDefault : clusters),
@@ -126,12 +133,15 @@ async function createLocalNetwork(
     mode === "network"
       ? await createChain(options, { number, clusters, nodes })
       : { chain: noChain, accounts: [], genesis: undefined };
+  const engine = genesis === undefined ? undefined : engineIn(genesis);
+  refuseUnsupported(engine, chainEngine);
   if (kept.length === 0) clearNetwork(home);
   mkdirSync(home, { recursive: true });
   await writeHomes(nodes, { mode, genesis, chainEngine });
   if (genesis !== undefined) {
     saveDevAccounts(home, accounts);
-    if (chainEngine === "embedded") await foundFailover(nodes);
+    const hasFailover = featureRefusal({ engine }, "failover") === undefined;
+    if (chainEngine === "embedded" && hasFailover) await foundFailover(nodes);
   }
   return {
     ...chain,
@@ -172,12 +182,17 @@ async function createChain(
         return { name: cluster, key: validatorKey, operator: account?.address ?? "", agent };
       }),
     patch,
+    engine: consensusPatch(options.consensus),
     ...(options.sections === undefined ? {} : { sections: options.sections }),
   });
   return { chain, accounts, genesis };
 }
 
-function refuseWithoutChain({ mode, clusters, genesisPatch }: NetworkOptions): void {
+function refuseWithoutChain({ mode, clusters, genesisPatch, consensus }: NetworkOptions): void {
+  if (mode !== "network" && consensus !== undefined) {
+    const message = `--mode ${mode} has no chain; leave --consensus out`;
+    throw new NetworkError({ code: "OPTION_INVALID", message });
+  }
   if (mode === "single" && clusters !== 1) {
     const message = "--mode single has one cluster; leave --clusters out, or use --mode federated";
     throw new NetworkError({ code: "OPTION_INVALID", message });
@@ -228,6 +243,7 @@ function numberOf(chainId: string): number {
 }
 
 interface Shape {
+  readonly engine: EngineChoice | undefined;
   readonly mode: Mode;
   readonly clusters: number;
   /** With how many clusters it was made. */
@@ -239,7 +255,7 @@ interface Shape {
 /** The same command starts it again, however many clusters and machines came since. */
 function refuseOtherShape(options: NetworkOptions, has: Shape): void {
   const { home } = options;
-  const asked = differenceOf(options, has);
+  const asked = differenceOf(options, has) ?? consensusDifference(options.consensus, has.engine);
   if (asked === undefined) return;
   throw new NetworkError({
     code: "NETWORK_DIFFERS",

@@ -26,10 +26,11 @@ const slashingParams = { signed_blocks_window: "10000", min_signed_per_window: "
 
 export function foundChain(parts: {
   readonly chainId: string;
+  readonly consensus?: string | undefined;
   readonly name: string;
   readonly key: ValidatorKey;
 }): FoundedChain {
-  const { chainId, name, key } = parts;
+  const { chainId, name, key, consensus = "tendermint" } = parts;
   const curve = createECDH("secp256k1");
   const operator = createAddress(ethAddress(new Uint8Array(curve.generateKeys())));
   const address = new Addresses(prefix).text(operator);
@@ -48,6 +49,7 @@ export function foundChain(parts: {
     chain_id: chainId,
     initial_height: "1",
     consensus_params: genesisConsensusParams(),
+    ...(consensus === "tendermint" ? {} : { consensus_engine: { name: consensus, params: {} } }),
     validators: [engineValidator({ ...key, name, power })],
     app_hash: "",
     app_state: { ...appState, slashing: { params: slashingParams }, genutil: { founder: address } },

@@ -38,7 +38,7 @@ function pathOf(key: string): readonly string[] {
   const names = key.replace(/^app_state\./, "").split(".");
   const [module = "", name = ""] = names;
   if (!isKnownShape(names)) throw unknownKey(key);
-  if (topFields.has(module) || module === "consensus_params") return names;
+  if (topFields.has(module) || /^consensus_(?:params|engine)$/.test(module)) return names;
   const isWhole = key.startsWith("app_state.") || name === "params" || module === "pyralog";
   return isWhole ? ["app_state", ...names] : ["app_state", module, "params", ...names.slice(1)];
 }
@@ -47,6 +47,8 @@ function isKnownShape(names: readonly string[]): boolean {
   const [module = "", name = ""] = names;
   if (!names.every((each) => /^[a-z][a-z0-9_]*$/.test(each))) return false;
   if (module === "consensus_params") return names.length === 3;
+  if (module === "consensus_engine")
+    return /^\w+\.(?:name|params(?:\.\w+)?)$/.test(names.join("."));
   if (module === "pyralog") return names.length === 2 && identityFields.includes(name);
   return topFields.has(module) === (names.length === 1);
 }
@@ -88,6 +90,7 @@ function unknownKey(key: string): CommandError {
     code: "ARGUMENT_INVALID",
     message:
       `${key} is not a genesis parameter; write MODULE.PARAMETER (gov.voting_period), ` +
+      "consensus_engine.name, consensus_engine.params.NAME, " +
       `consensus_params.GROUP.NAME, ${[...topFields].join(", ")}, ` +
       `or pyralog.${identityFields.join("|")}`,
   });

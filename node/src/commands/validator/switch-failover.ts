@@ -2,6 +2,8 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname } from "node:path";
 import { bytesFromText, emptyBytes } from "@pyralog/chain/base";
+import { featureRefusal } from "@pyralog/chain/consensus";
+import { parseGenesis } from "@pyralog/chain/types";
 import {
   failoverAddress,
   failoverConflict,
@@ -32,6 +34,7 @@ import {
   signRecordIn,
   SignStore,
 } from "#validator/signer";
+import { readGenesisFile } from "../genesis-file.ts";
 import { keyAddress } from "./key-address.ts";
 import { founderIn, refusal, withStoppedHome } from "./stopped-home.ts";
 
@@ -51,7 +54,7 @@ export function enableFailover(options: EnableOptions): Promise<string> {
     if (key !== undefined && newKey) throw refusal("--key and --new-key exclude each other");
     const failover = failoverOf(options);
     const config = loadConfig({ home, environment: process.env });
-    const conflict = failoverConflict(config, failover);
+    const conflict = engineConflict(home) ?? failoverConflict(config, failover);
     if (conflict !== undefined) throw refusal(conflict);
     const change = { home, data, failover };
     const next = key === undefined ? await found(change, newKey) : await join(change, key);
@@ -149,4 +152,10 @@ async function saveFailover(home: string, failover: Failover): Promise<void> {
   const path = failoverPath(home);
   const config = await openDisk(dirname(path));
   await config.replace(basename(path), bytesFromText(jsonFromFailover(failover)));
+}
+
+function engineConflict(home: string): string | undefined {
+  const path = homePaths(home).genesis;
+  const genesis = existsSync(path) ? parseGenesis(readGenesisFile(path, path)) : undefined;
+  return genesis?.kind === "ok" ? featureRefusal(genesis.value, "failover") : undefined;
 }

@@ -1,5 +1,5 @@
 import { bytesFromText } from "@pyralog/chain/base";
-import { chooseEngine } from "@pyralog/chain/consensus";
+import { chooseEngine, featureRefusal } from "@pyralog/chain/consensus";
 import { GenesisError, runGenesis, type GenesisRun } from "@pyralog/chain/execution";
 import { blockBytesCarried, isCarried } from "@pyralog/chain/modules";
 import type { StateReader } from "@pyralog/chain/merkle";
@@ -25,6 +25,12 @@ export function checkGenesis(genesis: GenesisDocument): readonly GenesisProblem[
     const { key, value, want } = engine.error.facts;
     const problem = "no consensus engine of this version can run with it";
     return [{ key: String(key), value: String(value), problem, remedy: `write ${String(want)}` }];
+  }
+  const extensions = featureRefusal(genesis, "vote-extensions");
+  const { voteExtensionsEnableHeight: enabled } = consensusParams.abci;
+  if (extensions !== undefined && enabled > 0n) {
+    const key = "consensus_params.abci.vote_extensions_enable_height";
+    return [{ key, value: String(enabled), problem: extensions, remedy: `write 0: ${extensions}` }];
   }
   if (!isCarried(consensusParams)) {
     return [
