@@ -71,6 +71,15 @@ export class SimOperators {
     );
   }
 
+  /** As `leave`, also where others have delegated to it meanwhile. */
+  withdraw(node: SimNode): boolean {
+    return this.#act(node, ({ operator, application }) => {
+      const { address: from, validator } = operator;
+      const own = delegationOf(application, { from, validator });
+      return own === 0n ? [] : [undelegated(operator, own)];
+    });
+  }
+
   /** More of its own stake, or again as little as in the beginning. */
   weigh(node: SimNode): boolean {
     return this.#act(node, ({ operator, application }) => {

@@ -35,6 +35,7 @@ export { sendMessage, signTx, txHashOf, type Signer, type TxDraft } from "./sign
 export { signEthereum, type EthereumDraft } from "./sign-ethereum.ts";
 export { simulateTx } from "./simulate-tx.ts";
 export { waitForSigned } from "./wait-for-signed.ts";
+export { fetchConfirmations, type Confirmations } from "./queries/fetch-confirmations.ts";
 export { waitForTx } from "./wait-for-tx.ts";
 export {
   fetchCommission,

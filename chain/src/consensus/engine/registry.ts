@@ -3,6 +3,9 @@ import { ok, refused, type Result } from "#base";
 import { typesError, type EngineChoice, type TypesError } from "#types";
 import { pbft } from "../pbft/pbft-engine.ts";
 import { raft } from "../raft/raft-engine.ts";
+import { posPow } from "../pos-pow/pos-pow.ts";
+import { powPos } from "../pow-pos/pow-pos.ts";
+import { pow } from "../pow/pow.ts";
 import type { EngineDefinition, EngineParameter } from "./engine.ts";
 
 /** Without `create`, it is Tendermint's voting with its own driver, gossip and sign record. */
@@ -12,6 +15,9 @@ const engines = {
   tendermint: { parameters: {} },
   raft,
   pbft,
+  pow,
+  "pow-pos": powPos,
+  "pos-pow": posPow,
 } satisfies Record<string, Registered>;
 
 export type EngineName = keyof typeof engines;

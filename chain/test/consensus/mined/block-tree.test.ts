@@ -46,10 +46,13 @@ describe("mined blocks", () => {
 
   it("retargets by the time that a period took, at most fourfold", () => {
     const { nextTarget } = origin;
-    assert.deepEqual(
-      [1, 500, 1000, 2000, 60_000].map(targetAfter),
-      [nextTarget / 4n, nextTarget / 2n, nextTarget, nextTarget * 2n, nextTarget * 4n],
-    );
+    assert.deepEqual([1, 500, 1000, 2000, 60_000].map(targetAfter), [
+      nextTarget / 4n,
+      nextTarget / 2n,
+      nextTarget,
+      nextTarget * 2n,
+      nextTarget * 4n,
+    ]);
   });
 
   it("prefers more work to more blocks", () => {

@@ -164,7 +164,10 @@ export class MiningNetwork {
 
   constructor(definition, params = {}) {
     this.definition = definition;
-    const defaults = Object.entries(definition.parameters).map(([key, each]) => [key, each.default]);
+    const defaults = Object.entries(definition.parameters).map(([key, each]) => [
+      key,
+      each.default,
+    ]);
     this.params = { ...Object.fromEntries(defaults), difficulty: 2, block_ms: 1000, ...params };
     for (const node of this.nodes) node.start();
     this.connect([0, 1, 2, 3]);
@@ -207,7 +210,9 @@ export class MiningNetwork {
   /** The number of different blocks at the height that has most. */
   get forks() {
     const ids = (height) =>
-      this.nodes.flatMap(({ final }) => final.slice(height, height + 1).map(({ blockId }) => hexFromBytes(blockId.hash)));
+      this.nodes.flatMap(({ final }) =>
+        final.slice(height, height + 1).map(({ blockId }) => hexFromBytes(blockId.hash)),
+      );
     return Math.max(...this.nodes[0].final.map((_, height) => new Set(ids(height)).size));
   }
 
@@ -216,7 +221,8 @@ export class MiningNetwork {
     const peer = this.nodes.find(
       ({ index, final }) => this.#links.has(`${index}>${node.index}`) && final.length > length,
     );
-    if (peer !== undefined) node.step({ kind: "synced", peer: `${peer.index}`, ...peer.final[length] });
+    if (peer !== undefined)
+      node.step({ kind: "synced", peer: `${peer.index}`, ...peer.final[length] });
     if (node.final.length > length) this.#sync(node);
   }
 }

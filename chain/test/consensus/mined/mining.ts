@@ -1,11 +1,7 @@
 /** Mined blocks for tests, valid by default. */
 import { hashTxs } from "#types";
 import { BlockTree } from "../../../src/consensus/mined/block-tree.ts";
-import {
-  decodeMinedHeader,
-  encodeFields,
-  withNonce,
-} from "../../../src/consensus/mined/header.ts";
+import { decodeMinedHeader, encodeFields, withNonce } from "../../../src/consensus/mined/header.ts";
 import { genesisTip, tipAfter } from "../../../src/consensus/mined/rules.ts";
 import { aKey, chainId, genesisTime } from "../some-validators.ts";
 

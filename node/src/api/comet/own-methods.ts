@@ -2,6 +2,7 @@
 import type { JsonNode } from "@pyralog/chain/types";
 import { JsonText } from "#api/http";
 import type { ChainAccess } from "#validator/engine";
+import { confirmationMethods } from "./confirmation-methods.ts";
 import { finalityMethods } from "./finality-methods.ts";
 import { rollupMethods, type AskSequencer } from "./rollup-methods.ts";
 import type { Routes, Take } from "./route.ts";
@@ -18,6 +19,7 @@ export function ownMethods({ backend, sequencer, storage }: OwnServices): Routes
   return new Map(
     Object.entries({
       ...finalityMethods(backend),
+      ...confirmationMethods(backend),
       ...(sequencer === undefined ? {} : rollupMethods(sequencer)),
       ...(storage === undefined ? {} : storageMethods(storage)),
     }),

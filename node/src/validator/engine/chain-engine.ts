@@ -4,6 +4,7 @@
  * `undefined`. An engine in another process may be unreachable: its calls then reject with a
  * `PortError` `ENGINE_UNAVAILABLE`.
  */
+import type { EngineStatus } from "@pyralog/chain/consensus";
 import type {
   CheckTxResponse,
   InfoResponse,
@@ -124,6 +125,8 @@ interface ApplicationAccess {
 }
 
 export interface EngineNode {
+  /** The mined blocks that are not final, under an embedded engine that has them. */
+  mining?(): Pick<EngineStatus, "tentative" | "confirmationsFinal">;
   /** The genesis document as JSON text, as the node was given it. It never changes. */
   genesis(): string;
   info(): NodeInfo;

@@ -6,6 +6,7 @@ import { faultKinds, type FaultKind } from "../faults/fault-table.ts";
 import type { FixedOptions } from "../options.ts";
 import type { SimPorts } from "../ports/index.ts";
 import { pbftLiar } from "./pbft-liar.ts";
+import { simMiner } from "./sim-miner.ts";
 
 export interface Claim {
   readonly faults: readonly FaultKind[];
@@ -28,8 +29,28 @@ function faults(...prefixes: readonly string[]): readonly FaultKind[] {
 /** Every fault after which a node still has what it synced. */
 const honestDisks = ["C1-", "C2-", "C3-", "C5-", "C6-", "C9-", "C10-"];
 
+/** Four miners find a block a second. */
+const mining = { block_ms: 1000, difficulty: 16, throttle: 4, retarget_blocks: 16 };
+/** Not a disk that loses or fakes synced writes, and not clocks beyond `future_ms`. */
+const minedFaults = faults("N", "C1", "C2", "C3", "C5", "C6", "C9", "T3", "M", "P1");
+
 export const claims: Readonly<Record<EngineName, Claim>> = {
   tendermint: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true },
   raft: { faults: faults("N", ...honestDisks, "T", "M", "P"), isByzantine: false },
   pbft: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true, liar: pbftLiar },
+  pow: {
+    // No partition may last for as many blocks as finality takes.
+    faults: minedFaults,
+    isByzantine: true,
+    params: { ...mining, finality_depth: 16 },
+    fixed: { cycles: 2, calmMs: 10_000 },
+    miner: simMiner,
+  },
+  "pow-pos": { faults: minedFaults, isByzantine: true, params: mining, miner: simMiner },
+  "pos-pow": {
+    faults: minedFaults,
+    isByzantine: true,
+    params: { ...mining, stall_ms: 2000 },
+    miner: simMiner,
+  },
 };

@@ -49,7 +49,7 @@ async function replaceValidators(scene: Scene): Promise<void> {
     await until(scene, {
       goal: `${leaver.name} has left`,
       isMet: () => isKnownAs(leaver, false),
-      act: () => operators.leave(leaver),
+      act: () => operators.withdraw(leaver),
     });
   }
   for (const leaver of leavers) leaver.retire();

@@ -1,14 +1,28 @@
 import type { Interface } from "ethers";
-import { waitForSigned, waitForTx, type FoundTx } from "#client";
+import { waitForSigned, waitForTx, type Confirmations, type FoundTx } from "#client";
 import { CommandError } from "../command-error.ts";
 import type { Context } from "../context.ts";
+import { confirmationsText, withConfirmations } from "./confirmations.ts";
 import { inOwnTerms } from "./ethereum-tx.ts";
 import { answerFromFound, lineFromFound } from "./tx-answer.ts";
 
 /** What is known of a transaction that no block holds yet. */
 export function answerPending({ output }: Context, hash: string): void {
-  const json = { hash, height: null, code: 0, codespace: "", gasUsed: null, log: "" };
-  output.answer({ json, text: hash });
+  output.answer({ json: pendingJson(hash), text: hash });
+}
+
+/** The same, of one in a mined block that is not final. */
+export function answerMined(
+  { output }: Context,
+  { hash, seen }: { readonly hash: string; readonly seen: Confirmations },
+): void {
+  const depth = { confirmations: seen.count, confirmationsFinal: seen.final ?? null };
+  const text = `${hash} is mined and not final: ${confirmationsText(seen)}`;
+  output.answer({ json: { ...pendingJson(hash), ...depth }, text });
+}
+
+function pendingJson(hash: string): Record<string, string | number | null> {
+  return { hash, height: null, code: 0, codespace: "", gasUsed: null, log: "" };
 }
 
 export function notFinal(hash: string, what: string): CommandError {
@@ -21,16 +35,24 @@ export async function awaitTx(
   context: Context,
   options: Parameters<typeof waitForTx>[1],
 ): Promise<void> {
-  await answerAwaited(context, { ...options, found: await waitForTx(context.rpc, options) });
+  const wait = waitForTx(context.rpc, options);
+  const { value: found, seen } = await withConfirmations(context, { ...options, wait });
+  await answerAwaited(context, { ...options, found, seen });
 }
 
 /** As `awaitTx`, for what this process signed; gives what the block says of it. */
 export async function awaitSigned(
   context: Context,
-  signed: Parameters<typeof waitForSigned>[1] & Pick<Awaited, "isAnsweredLater" | "spoken">,
+  signed: Parameters<typeof waitForSigned>[1] &
+    Pick<Awaited, "isAnsweredLater" | "spoken" | "count">,
 ): Promise<FoundTx> {
-  const found = await waitForSigned(context.rpc, signed);
-  if (found !== "replaced") return answerAwaited(context, { ...signed, found });
+  const wait = waitForSigned(context.rpc, signed);
+  const { value: found, seen } = await withConfirmations(context, { ...signed, wait });
+  // Depth comes with time alone, and may take longer than a block is waited for.
+  if (found === undefined && seen?.final !== undefined && seen.count > (signed.count ?? 0)) {
+    return awaitSigned(context, { ...signed, count: seen.count });
+  }
+  if (found !== "replaced") return answerAwaited(context, { ...signed, found, seen });
   const { hash } = signed;
   answerPending(context, hash);
   throw notFinal(hash, "another transaction of this account took the place of this one");
@@ -38,6 +60,9 @@ export async function awaitSigned(
 
 interface Awaited {
   readonly found: FoundTx | undefined;
+  readonly seen: Confirmations | undefined;
+  /** Confirmations at the end of an earlier wait. */
+  readonly count?: number;
   readonly hash: string;
   readonly timeoutMs: number;
   /** What went well is not the whole answer. */
@@ -48,7 +73,11 @@ interface Awaited {
 
 async function answerAwaited(context: Context, awaited: Awaited): Promise<FoundTx> {
   const { output } = context;
-  const { hash, timeoutMs, spoken } = awaited;
+  const { hash, timeoutMs, spoken, seen } = awaited;
+  if (awaited.found === undefined && seen !== undefined) {
+    answerMined(context, { hash, seen });
+    throw notFinal(hash, `the transaction is mined and not final: ${confirmationsText(seen)}`);
+  }
   if (awaited.found === undefined) {
     answerPending(context, hash);
     throw notFinal(hash, `no block holds ${hash} after ${timeoutMs / 1000} s`);

@@ -1,5 +1,6 @@
-import { findTx } from "#client";
+import { fetchConfirmations, findTx } from "#client";
 import { displayFromAmount, type Amount } from "#render";
+import { answerMined } from "./await-tx.ts";
 import { describeTx } from "./describe-tx.ts";
 import { CommandError } from "../command-error.ts";
 import type { Context } from "../context.ts";
@@ -11,6 +12,11 @@ import { answerFromFound, lineFromFound } from "./tx-answer.ts";
 export async function showTx(context: Context, text: string): Promise<void> {
   const hash = hashFromText(text);
   const [held, { denominations }] = await Promise.all([findTx(context.rpc, hash), context.chain()]);
+  const seen = await fetchConfirmations(context.rpc, hash);
+  if (held === undefined && seen !== undefined && seen.count > 0) {
+    answerMined(context, { hash, seen });
+    return;
+  }
   if (held === undefined) {
     throw new CommandError({
       code: "TX_UNKNOWN",
@@ -23,8 +29,9 @@ export async function showTx(context: Context, text: string): Promise<void> {
   const lines = isEthereum(found.tx)
     ? await describeEthereum(found, { display, denom: denominations[0]?.base ?? "apyr" })
     : describeTx(found.tx, display);
+  const depth = seen === undefined ? [] : [`Final, with ${seen.count} confirmations.`];
   context.output.answer({
-    json: answerFromFound(found),
-    text: [lineFromFound(found), ...lines].join("\n"),
+    json: { ...answerFromFound(found), ...(seen && { confirmations: seen.count }) },
+    text: [lineFromFound(found), ...lines, ...depth].join("\n"),
   });
 }
