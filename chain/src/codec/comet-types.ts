@@ -204,11 +204,19 @@ export const evidenceListWire = message("tendermint.types.EvidenceList", {
   evidence: repeated(1, evidenceWire),
 });
 
-export const blockWire = message("tendermint.types.Block", {
+const blockFields = {
   header: embedded(1, headerWire),
   data: embedded(2, message("tendermint.types.Data", { txs: byteStrings(1) })),
   evidence: embedded(3, evidenceListWire),
   lastCommit: optional(4, commitWire),
+};
+
+export const blockWire = message("tendermint.types.Block", blockFields);
+
+/** As nodes store and exchange it. Without entropy it has the bytes of `blockWire`. */
+export const entropyBlockWire = message("tendermint.types.Block", {
+  ...blockFields,
+  entropy: bytes(100),
 });
 
 export const consensusParamsWire = message("tendermint.types.ConsensusParams", {

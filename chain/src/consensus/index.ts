@@ -64,3 +64,13 @@ export {
   type EngineName,
 } from "./engine/registry.ts";
 export { engineFeatures, featureRefusal, type EngineFeature } from "./engine/features.ts";
+export {
+  beaconWire,
+  drawProposer,
+  entropyBytesMax,
+  firstBeacon,
+  isEntropyValid,
+  makeEntropy,
+  nextBeacon,
+  type Beacon,
+} from "./pos/beacon.ts";

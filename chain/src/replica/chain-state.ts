@@ -3,6 +3,7 @@
  * in place; each block makes the next one (`next-chain-state.ts`).
  */
 import { ok, refused, type Result } from "#base";
+import { engineOf, firstBeacon, type Beacon } from "#consensus";
 import {
   createHeight,
   createValidatorSet,
@@ -36,6 +37,8 @@ export interface ChainState {
   readonly lastHeightParamsChanged: Height;
   readonly lastResultsHash: Uint8Array;
   readonly appHash: Uint8Array;
+  /** Only under `pos`. */
+  readonly beacon?: Beacon;
 }
 
 /** The state that a genesis document and the application's answer to InitChain give. */
@@ -52,7 +55,10 @@ export function chainStateFromGenesis(options: {
     return refused(replicaError("UPDATE_INVALID", { reason: checked.error.message }));
   }
   const validators = createValidatorSet(options.validators);
+  const { name, params } = engineOf(genesis);
+  const epochBlocks = name === "pos" ? params["epoch_blocks"] : undefined;
   return ok({
+    ...(epochBlocks === undefined ? {} : { beacon: firstBeacon(genesis.chainId, epochBlocks) }),
     chainId: genesis.chainId,
     initialHeight: genesis.initialHeight,
     lastBlockHeight: createHeight(0n),

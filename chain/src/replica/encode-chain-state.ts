@@ -1,5 +1,6 @@
 /** The chain state as one record of the disk: the state store keeps it under one key. */
-import { bytes, int64, message, string } from "#codec";
+import { bytes, int64, message, optional, string } from "#codec";
+import { beaconWire } from "#consensus";
 import {
   createHeight,
   createTime,
@@ -27,12 +28,14 @@ const chainStateWire = message("pyralog.replica.v1.ChainState", {
   lastHeightParamsChanged: int64(11),
   lastResultsHash: bytes(12),
   appHash: bytes(13),
+  beacon: optional(14, beaconWire),
 });
 
 export function encodeChainState(state: ChainState): Uint8Array {
-  const { lastValidators } = state;
+  const { lastValidators, beacon } = state;
   return chainStateWire.encode({
     ...state,
+    beacon,
     lastBlockId: encodeBlockId(state.lastBlockId),
     validators: encodeValidatorSet(state.validators),
     nextValidators: encodeValidatorSet(state.nextValidators),
@@ -44,9 +47,10 @@ export function encodeChainState(state: ChainState): Uint8Array {
 
 /** @throws CodecError | TypesError on bytes that `encodeChainState` did not write. */
 export function decodeChainState(record: Uint8Array): ChainState {
-  const wire = chainStateWire.decode(record);
+  const { beacon, ...wire } = chainStateWire.decode(record);
   return {
     ...wire,
+    ...(beacon === undefined ? {} : { beacon }),
     initialHeight: createHeight(wire.initialHeight),
     lastBlockHeight: createHeight(wire.lastBlockHeight),
     lastBlockId: decodeBlockId(wire.lastBlockId),

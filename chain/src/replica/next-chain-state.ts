@@ -1,6 +1,7 @@
 /** How one finalized block turns one state into the next (CometBFT v0.38 `updateState`). */
 import { ok, refused, type Result } from "#base";
 import type { FinalizeBlockResponse } from "#abci";
+import { nextBeacon } from "#consensus";
 import {
   createHeight,
   hashResults,
@@ -40,8 +41,11 @@ export function nextChainState(
   const params = updatedParams(state, { response, height });
   if (params.kind === "refused") return params;
   const changed = response.validatorUpdates.length > 0;
+  const beacon =
+    state.beacon && nextBeacon(state.beacon, { block, validators: state.nextValidators });
   return ok({
     ...state,
+    ...(beacon === undefined ? {} : { beacon }),
     lastBlockHeight: height,
     lastBlockId: blockId,
     lastBlockTime: block.header.time,

@@ -4,6 +4,7 @@
  * the last commit; everything cheap is refused before them.
  */
 import { equalBytes, ok, refused, type Result } from "#base";
+import { isEntropyValid } from "#consensus";
 import {
   blockProtocol,
   emptyCommit,
@@ -48,6 +49,9 @@ export function validateBlock(
   }
   const body = checkBody(block);
   if (body.kind === "refused") return body;
+  if (!isEntropyValid(state.beacon, { ...judges, block, validators: state.validators })) {
+    return refused(replicaError("BLOCK_PROPOSER", { reason: "its entropy is wrong" }));
+  }
   const isVerified =
     verified !== undefined && equalBytes(encodeCommit(verified), encodeCommit(block.lastCommit));
   const commit = isVerified ? ok(block) : checkLastCommit(state, { block, crypto: judges.crypto });
@@ -76,6 +80,9 @@ export function validateCertifiedBlock(
   }
   if (block.evidence.length > 0) {
     return refused(replicaError("BLOCK_EVIDENCE", { reason: "this engine has none" }));
+  }
+  if (block.entropy !== undefined) {
+    return refused(replicaError("BLOCK_PROPOSER", { reason: "this engine has no entropy" }));
   }
   if (time <= state.lastBlockTime) return refused(replicaError("BLOCK_TIME", { height, time }));
   return checkBody(block);

@@ -2,8 +2,8 @@
  * Headers and blocks. Decoding checks each part for itself; whether the header commits to the rest
  * of its block is `checkBlockHashes`, which costs a hash per transaction.
  */
-import { bytesFromText, equalBytes } from "#base";
-import { blockIdWire, blockWire, headerWire, type MessageValue } from "#codec";
+import { bytesFromText, emptyBytes, equalBytes } from "#base";
+import { blockIdWire, entropyBlockWire, headerWire, type MessageValue } from "#codec";
 import { blockIdFromWire, blockIdToWire } from "./block-id.ts";
 import { commitFromWire, commitToWire } from "./commit.ts";
 import { createAddress, createHash, createHeight } from "./create.ts";
@@ -64,11 +64,12 @@ export function decodeHeader(bytes: Uint8Array): Header {
 }
 
 export function encodeBlock(block: Block): Uint8Array {
-  return blockWire.encode({
+  return entropyBlockWire.encode({
     header: headerToWire(block.header),
     data: { txs: block.txs },
     evidence: { evidence: block.evidence.map(evidenceToWire) },
     lastCommit: commitToWire(block.lastCommit),
+    entropy: block.entropy ?? emptyBytes,
   });
 }
 
@@ -79,13 +80,16 @@ export function encodeBlock(block: Block): Uint8Array {
  */
 export function decodeBlock(bytes: Uint8Array): Block {
   const itemsMax = blockItemsMax + Math.floor(bytes.length / bytesPerBlockItem);
-  const { header, data, evidence, lastCommit } = blockWire.decode(bytes, { itemsMax });
+  const { header, data, evidence, lastCommit, entropy } = entropyBlockWire.decode(bytes, {
+    itemsMax,
+  });
   if (lastCommit === undefined) throw typesError("FIELD_MISSING", { field: "last commit" });
   return {
     header: headerFromWire(header),
     txs: data.txs,
     evidence: evidence.evidence.map(evidenceFromWire),
     lastCommit: commitFromWire(lastCommit),
+    ...(entropy.length === 0 ? {} : { entropy }),
   };
 }
 

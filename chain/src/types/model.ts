@@ -150,6 +150,8 @@ export interface Block {
   readonly txs: readonly Uint8Array[];
   readonly evidence: readonly Evidence[];
   readonly lastCommit: Commit;
+  /** Under `pos`, the proposer's part of the seed. The block id covers it; the header does not. */
+  readonly entropy?: Uint8Array;
 }
 
 export interface ConsensusParams {

@@ -1,7 +1,7 @@
 /** The embedded engine as the RPC and the rest of the node use it, over its stores and drivers. */
 import type { Application } from "@pyralog/chain/abci";
 import { defined } from "@pyralog/chain/base";
-import type { RoundState } from "@pyralog/chain/consensus";
+import { featureRefusal, type EngineFeature, type RoundState } from "@pyralog/chain/consensus";
 import { createTime, validatorAddress, type Validator } from "@pyralog/chain/types";
 import {
   runSliced,
@@ -20,6 +20,7 @@ import type {
   RpcBackend,
 } from "#api/comet";
 import { answerFromNode } from "#api/cosmos";
+import { refusal } from "#api/http";
 import { ipFromAddress, peerInfoOf } from "./peer-info.ts";
 import { RoundEvents } from "./round-events.ts";
 
@@ -98,6 +99,7 @@ function nodeAccess(parts: BackendParts): NodeAccess {
     peerRounds: () => [],
     round: () => roundOf(node),
     addEvidence: async (evidence) => {
+      requireFeature(node, "slashing");
       const added = await node.evidence.add(evidence, "client");
       return added.kind === "refused" ? added : { kind: "ok", value: undefined };
     },
@@ -110,7 +112,14 @@ function nodeAccess(parts: BackendParts): NodeAccess {
   };
 }
 
+/** @throws RpcError */
+function requireFeature(node: Node, feature: EngineFeature): void {
+  const message = featureRefusal(node, feature);
+  if (message !== undefined) throw refusal(message);
+}
+
 function roundOf(node: Node): RoundState {
+  requireFeature(node, "round-state");
   return defined(node.consensus.roundState, "the RPC opens once a height was begun");
 }
 

@@ -1,5 +1,6 @@
 /** Every checker of a simulated network, fed with what its nodes tell of themselves. */
 import { hexFromBytes, latin1FromBytes } from "@pyralog/chain/base";
+import { drawProposer } from "@pyralog/chain/consensus";
 import type { Crypto } from "@pyralog/chain/crypto";
 import {
   blockIdKey,
@@ -62,6 +63,8 @@ export class Watchers {
   readonly #heard = new Set<string>();
   /** Who decides a height, as the height before left them. */
   readonly #sets = new Map<bigint, ValidatorSet>();
+  /** Under `pos`, as the first node to reach the height had it. */
+  readonly #seeds = new Map<bigint, Uint8Array>();
   #laterRounds = 0;
 
   /** `liars` by their addresses in hexadecimal digits. */
@@ -144,6 +147,7 @@ export class Watchers {
     if (height > this.agreement.height) {
       this.#countStake(decision);
       this.#seen(decision);
+      if (state.beacon !== undefined) this.#seeds.set(height + 1n, state.beacon.seed);
     }
     // Other engines' proposals are opaque.
     if (commit.certificate !== undefined)
@@ -219,7 +223,9 @@ export class Watchers {
     const message = proposalSignBytes({ chainId: this.#genesis.chainId, proposal });
     const set = this.#sets.get(height);
     if (set === undefined) return;
-    const { publicKey, address } = proposerOf(set, round);
+    const seed = this.#seeds.get(height);
+    const { publicKey, address } =
+      seed === undefined ? proposerOf(set, round) : drawProposer(set, { seed, height, round });
     const signed = { publicKey, message, signature: proposal.signature };
     if (!verifySignature(this.#crypto, signed)) {
       throw violation("VALIDITY", { height, round, reason: "proposed out of turn" });

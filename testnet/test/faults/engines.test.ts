@@ -10,6 +10,7 @@ import { sized } from "../../../chain/test/sized.ts";
 const engines = [
   // Other tests of this suite do the same under Tendermint.
   ...sized({ short: [], long: [{ name: "tendermint", clusters: 4, params: [] }] }),
+  { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
 ];
 
 for (const { name, clusters, params } of engines) {
@@ -35,7 +36,7 @@ for (const { name, clusters, params } of engines) {
       assert.equal(killed.status, 0, killed.stderr);
 
       const funds = await sale.balance("bob");
-      sale.pyralog("send", "bob", "2pyr", "--from", "alice", "--yes");
+      sale.pyralog("tx", "send", "bob", "2pyr", "--from", "alice", "--yes");
       assert.equal(await sale.balance("bob"), funds + 2n * unit);
       assert.equal(await sale.buy(), "committed");
       await sale.expectValues(["sold", "paid"]);

@@ -5,6 +5,7 @@ import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
 import { failoverBugs } from "./failover-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
+import { posBugs } from "./pos-bugs.ts";
 import { replicationBugs } from "./replication-bugs.ts";
 import type { SourceCopy } from "./source-copy.ts";
 import { storageBugs } from "./storage-bugs.ts";
@@ -18,6 +19,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...acrossBugs,
   ...failoverBugs,
   ...replicationBugs,
+  ...posBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);

@@ -6,6 +6,7 @@ import { raft } from "../raft/raft-engine.ts";
 import { posPow } from "../pos-pow/pos-pow.ts";
 import { powPos } from "../pow-pos/pow-pos.ts";
 import { pow } from "../pow/pow.ts";
+import { pos } from "../pos/pos.ts";
 import type { EngineDefinition, EngineParameter } from "./engine.ts";
 
 /** Without `create`, it is Tendermint's voting with its own driver, gossip and sign record. */
@@ -13,6 +14,7 @@ type Registered = Pick<EngineDefinition, "parameters"> & Partial<EngineDefinitio
 
 const engines = {
   tendermint: { parameters: {} },
+  pos,
   raft,
   pbft,
   pow,

@@ -74,7 +74,8 @@ export class HeightState {
     this.lastCommit = options.lastCommit;
     this.votes = new HeightVotes(start.height, start.validators);
     this.blocks = new HeightBlocks({ bytesMax: blockBytesLimit(start.params.block.maxBytes) });
-    this.proposals = new Proposals(start.validators);
+    const { seed, height } = start;
+    this.proposals = new Proposals(start.validators, seed && { seed, height });
     this.self = self === undefined ? undefined : start.validators.indexOf(self);
     this.startTime = options.startTime;
   }

@@ -100,6 +100,8 @@ export interface StartHeight {
   /** The set of this height, with its priorities as they are for round 0. */
   readonly validators: ValidatorSet;
   readonly params: ConsensusParams;
+  /** Under `pos`: proposers are drawn from it, and priorities do not count. */
+  readonly seed?: Uint8Array | undefined;
   /** Nil for the first height of the chain. */
   readonly previous: PreviousHeight | Nil;
   /** The first height of a chain waits for the time of genesis. */

@@ -7,6 +7,7 @@ import {
   type Validator,
   type ValidatorSet,
 } from "#types";
+import { drawProposer } from "../pos/beacon.ts";
 import { firstRound, limits } from "./limits.ts";
 
 interface Turn {
@@ -14,13 +15,20 @@ interface Turn {
   readonly set: ValidatorSet;
 }
 
+interface Draw {
+  readonly seed: Uint8Array;
+  readonly height: bigint;
+}
+
 export class Proposals {
+  readonly #draw: Draw | undefined;
   readonly #firstTurn: Turn;
   #turn: Turn;
   readonly #proposers = new Map<Round, Validator>();
   readonly #accepted = new Map<Round, Proposal>();
 
-  constructor(validators: ValidatorSet) {
+  constructor(validators: ValidatorSet, draw?: Draw) {
+    this.#draw = draw;
     this.#firstTurn = { round: firstRound, set: validators };
     this.#turn = this.#firstTurn;
   }
@@ -33,6 +41,11 @@ export class Proposals {
   proposerOf(round: Round): Validator {
     const known = this.#proposers.get(round);
     if (known !== undefined) return known;
+    if (this.#draw !== undefined) {
+      const drawn = drawProposer(this.#firstTurn.set, { ...this.#draw, round });
+      this.#proposers.set(round, drawn);
+      return drawn;
+    }
     let { round: counted, set } = this.#turn.round <= round ? this.#turn : this.#firstTurn;
     for (; counted < round; counted++) set = incrementProposerPriority(set, 1);
     this.#turn = { round, set };

@@ -260,6 +260,7 @@ export class ConsensusDriver {
       height: nextHeight(state),
       validators,
       params: consensusParams,
+      seed: state.beacon?.seed,
       previous,
       // Before the first block, the state bears the time of genesis.
       ...(previous.kind === "nil" ? { notBefore: lastBlockTime } : {}),

@@ -1,6 +1,12 @@
 /** Builds the block that this node proposes: what the pool offers, as the application orders it. */
 import type { Application } from "@pyralog/chain/abci";
-import type { Effect, InputBody } from "@pyralog/chain/consensus";
+import {
+  entropyBytesMax,
+  makeEntropy,
+  type Effect,
+  type InputBody,
+} from "@pyralog/chain/consensus";
+import type { Crypto } from "@pyralog/chain/crypto";
 import { evidenceListBytes } from "@pyralog/chain/evidence";
 import { commitInfoOf, makeBlock, misbehaviorOf } from "@pyralog/chain/replica";
 import {
@@ -24,6 +30,7 @@ export class Proposer {
   readonly #mempool: MempoolDriver;
   readonly #evidence: EvidenceDriver;
   readonly #address: Address;
+  readonly #key: { readonly secretKey: Uint8Array; readonly crypto: Crypto };
   readonly #world: { readonly clock: Clock; readonly timers: Timers };
 
   constructor(options: {
@@ -32,6 +39,8 @@ export class Proposer {
     readonly mempool: MempoolDriver;
     readonly evidence: EvidenceDriver;
     readonly address: Address;
+    readonly secretKey: Uint8Array;
+    readonly crypto: Crypto;
     readonly clock: Clock;
     readonly timers: Timers;
   }) {
@@ -40,6 +49,7 @@ export class Proposer {
     this.#mempool = options.mempool;
     this.#evidence = options.evidence;
     this.#address = options.address;
+    this.#key = { secretKey: options.secretKey, crypto: options.crypto };
     this.#world = options;
   }
 
@@ -49,7 +59,8 @@ export class Proposer {
     const evidence = this.#evidence.pending(evidenceParams.maxBytes);
     const txBytesMax = maxDataBytes({
       maxBytes: blockBytesLimit(blockParams.maxBytes),
-      evidenceBytes: evidenceListBytes(evidence),
+      evidenceBytes:
+        evidenceListBytes(evidence) + (state.beacon === undefined ? 0n : entropyBytesMax),
       // The commit is of those who decided the last height: they may have been more.
       validatorCount: Math.max(state.validators.validators.length, lastCommit.signatures.length),
     });
@@ -69,7 +80,9 @@ export class Proposer {
     });
     const { txs, poisonous } = await runSliced(work, this.#world);
     if (poisonous.length > 0) this.#mempool.pool.remove(poisonous);
-    const block = txs.length === 0 ? empty : makeBlock(state, { ...contents, txs });
+    const made = txs.length === 0 ? empty : makeBlock(state, { ...contents, txs });
+    const entropy = state.beacon && makeEntropy(state.beacon, { ...made.header, ...this.#key });
+    const block = { ...made, ...entropy };
     await pauseIfMany(txs, this.#world.timers);
     const { blockId, parts } = blockIdOf(block);
     return { kind: "block-built", height, round, block, blockId, parts };

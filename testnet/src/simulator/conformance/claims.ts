@@ -36,6 +36,7 @@ const minedFaults = faults("N", "C1", "C2", "C3", "C5", "C6", "C9", "T3", "M", "
 
 export const claims: Readonly<Record<EngineName, Claim>> = {
   tendermint: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true },
+  pos: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true, params: { epoch_blocks: 4 } },
   raft: { faults: faults("N", ...honestDisks, "T", "M", "P"), isByzantine: false },
   pbft: { faults: faults("N", "C", "T", "M", "P"), isByzantine: true, liar: pbftLiar },
   pow: {

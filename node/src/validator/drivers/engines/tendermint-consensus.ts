@@ -22,6 +22,7 @@ import type { Consensus, ConsensusParts, PeerEvent, SyncedBlock } from "./consen
 interface TendermintParts extends ConsensusParts {
   readonly chainId: string;
   readonly crypto: Crypto;
+  readonly secretKey: Uint8Array;
   readonly timeouts: NonNullable<TendermintOptions["timeouts"]>;
   readonly ignoresOwnVotes: boolean;
   readonly signer: Signer;
