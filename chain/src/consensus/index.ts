@@ -39,6 +39,7 @@ export type { PartsView, RoundState, VotesView } from "./tendermint/round-state.
 export { decodeWalEntry, encodeWalEntry, walEntryHeight } from "./tendermint/encode-wal-entry.ts";
 export type { WalEntry } from "./tendermint/wal-entry.ts";
 export { limits as consensusLimits, timeoutsDefault, type Timeouts } from "./tendermint/limits.ts";
+export { rewardSections } from "./mined/reward-sections.ts";
 export { Tendermint, type TendermintOptions } from "./tendermint/tendermint.ts";
 export {
   engineLimits,

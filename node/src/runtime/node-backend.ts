@@ -93,6 +93,7 @@ function nodeAccess(parts: BackendParts): NodeAccess {
     info: () => parts.info,
     validatorKey: () => node.publicKey,
     syncing: () => node.sync.catchingUp,
+    mining: () => node.consensus.status,
     listening: () => true,
     listeners: () => parts.listeners,
     peers: () => wire.peers().map((peer) => connectionOf(peer, parts)),

@@ -5,6 +5,7 @@ import {
   engineParameters,
   featureRefusal,
   isEngineName,
+  rewardSections,
 } from "@pyralog/chain/consensus";
 import type { EngineChoice } from "@pyralog/chain/types";
 import type { JsonValue } from "./merge-patch.ts";
@@ -36,7 +37,8 @@ export function consensusPatch(choice: EngineChoice | undefined): JsonValue {
   );
   const all = [...local, ...Object.entries(choice.params)];
   const params = Object.fromEntries(all.map(([key, value]) => [key, String(value)]));
-  return { consensus_engine: { name: choice.name, params } };
+  const { name } = choice;
+  return { consensus_engine: { name, params }, app_state: rewardSections(name) };
 }
 
 /** How an existing network's engine differs from the one asked for, if it does. */

@@ -130,6 +130,7 @@ class ProofOfWork implements Engine {
     outbox.emit({ kind: "sync" });
     const applied = (): void => {
       this.#confirmedWork = mined.tree.root.tip.work + totalWork(confirming);
+      this.#foreign = undefined;
       this.#final.add(block.header);
       outbox.append(recordOf(block.header));
       outbox.compactIfGrown(() => [...this.#final.headers.map(recordOf), ...mined.records]);

@@ -4,6 +4,7 @@
  */
 import { createECDH } from "node:crypto";
 import { base64FromBytes, hexFromBytes } from "@pyralog/chain/base";
+import { rewardSections } from "@pyralog/chain/consensus";
 import { ethAddress } from "@pyralog/chain/crypto";
 import { Addresses, moduleAddress } from "@pyralog/chain/execution";
 import { createAddress } from "@pyralog/chain/types";
@@ -52,7 +53,12 @@ export function foundChain(parts: {
     ...(consensus === "tendermint" ? {} : { consensus_engine: { name: consensus, params: {} } }),
     validators: [engineValidator({ ...key, name, power })],
     app_hash: "",
-    app_state: { ...appState, slashing: { params: slashingParams }, genutil: { founder: address } },
+    app_state: {
+      ...appState,
+      ...rewardSections(consensus),
+      slashing: { params: slashingParams },
+      genutil: { founder: address },
+    },
   };
   const secretKey = curve.getPrivateKey("hex").padStart(64, "0");
   return { genesis: `${JSON.stringify(document, undefined, 2)}\n`, address, secretKey };
