@@ -31,6 +31,6 @@ export function payBlockReward(context: BlockContext, services: MintServices): v
   if (isBlocked(to)) return;
   const minted = [{ denom: readParams(store).mintDenom, amount }];
   coins.mint(context, { module: "mint", coins: minted });
-  coins.pay(context, { from: moduleAddress("mint"), to, coins: minted });
+  coins.transfer(context, { from: moduleAddress("mint"), to, coins: minted });
   context.events.emit("block_reward", { miner: block.addresses.text(to), amount: `${amount}` });
 }
