@@ -14,6 +14,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["peers", () => import("./peers.ts")],
   ["validator", () => import("./validator.ts")],
   ["engines", () => import("./engines.ts")],
+  ["consensus", () => import("./consensus.ts")],
   ["queries", () => import("./queries.ts")],
   ["cluster", () => import("./cluster.ts")],
   ["calls", () => import("./calls.ts")],

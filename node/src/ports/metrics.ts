@@ -18,6 +18,7 @@ export type CounterName =
   | "mempool_recheck_times"
   | "p2p_message_receive_bytes_total"
   | "p2p_message_send_bytes_total"
+  | "p2p_messages_sent_total"
   | "rollup_operations_total"
   | "rollup_proofs_total"
   | "state_consensus_param_updates"

@@ -46,3 +46,4 @@ export { describeFailure, type SeedResult } from "./seed-result.ts";
 export { minimise } from "./minimise.ts";
 export { reportOf, Tally, type SeedReport } from "./tally.ts";
 export { casesOf, conformanceOptions, type ConformanceCase } from "./conformance/cases.ts";
+export { measureEngine, type EngineCost } from "./conformance/measure-engine.ts";

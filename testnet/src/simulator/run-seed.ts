@@ -8,6 +8,7 @@ import { sha256 } from "@pyralog/chain/crypto";
 import { violation } from "#checkers";
 import type { ByzantineKind } from "./byzantine/index.ts";
 import { compareHeight, compareStates } from "./compare-nodes.ts";
+import { claims } from "./conformance/claims.ts";
 import { runEpilogue } from "./conformance/epilogues.ts";
 import { SimContracts } from "./contracts/index.ts";
 import { Faults, isStranger } from "./faults/index.ts";
@@ -130,6 +131,7 @@ class SeedRun {
           world: this.#world,
           ...member,
           ...this.#liarOf(member),
+          kit: claims[this.#options.engine ?? "tendermint"],
           timeouts,
           extendsVotes,
           stakes,

@@ -31,7 +31,7 @@ import { SignStore } from "@pyralog/node/validator/signer";
 import { StorageError } from "@pyralog/node/storage";
 import { Violation } from "#checkers";
 import { createLiarWire, type LiarOptions } from "./byzantine/index.ts";
-import { claims } from "./conformance/claims.ts";
+import type { EngineKit } from "./conformance/engine-kit.ts";
 import { coinsOf, lastDecided, stakesOf } from "./node-contents.ts";
 import { fastTimeouts, type SimTimeouts } from "./timeouts.ts";
 import type { Crash, SimPorts, SimWorld, SparseBytes } from "./ports/index.ts";
@@ -49,6 +49,7 @@ export interface SimNodeOptions {
   /** Lies that it tells, if it is a liar. */
   readonly liar?: Pick<LiarOptions, "kinds" | "prng" | "invalid" | "lied" | "plot">;
   readonly genesis: GenesisDocument;
+  readonly kit?: EngineKit;
   readonly crypto: Crypto;
   /** Those of which heights come twice a second, by default. */
   readonly timeouts?: SimTimeouts;
@@ -273,16 +274,16 @@ export class SimNode {
     const state = await loadState(tables.applicationTable, { versionsMax });
     const time = await loadBlockTime(tables.chainTable);
     const application = this.#applicationOf({ state, time });
-    const claim = claims[engineOf(genesis).name];
+    const { kit = {} } = this.#options;
     const prng = this.#options.liar?.prng;
     const node = await openNode({
       wrapEngine: (engine, context) =>
-        prng === undefined ? engine : (claim.liar?.(engine, { context, prng }) ?? engine),
+        prng === undefined ? engine : (kit.liar?.(engine, { context, prng }) ?? engine),
       ports: {
         ...ports,
         ...tables,
         metrics: noMetrics,
-        miner: claim.miner?.(ports),
+        miner: kit.miner?.(ports),
         proofs: this.#options.proofs?.(ports.timers),
       },
       genesis,

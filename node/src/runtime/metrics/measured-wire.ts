@@ -21,6 +21,7 @@ export function measuredWire(wire: ObservedWire, metrics: Metrics): ObservedWire
     send: (message) => {
       const isTaken = wire.send(message);
       if (isTaken) metrics.count("p2p_message_send_bytes_total", sampleOf(message));
+      if (isTaken) metrics.count("p2p_messages_sent_total");
       return isTaken;
     },
     ban: (peer, reason) => wire.ban(peer, reason),

@@ -42,6 +42,7 @@ const counters: Readonly<Record<CounterName, Definition>> = {
     help: "Bytes received, by message.",
     labels: ["message_type"],
   },
+  p2p_messages_sent_total: { help: "Messages sent to peers." },
   p2p_message_send_bytes_total: { help: "Bytes sent, by message.", labels: ["message_type"] },
   rollup_operations_total: {
     help: "Operations that the sequencer accepted, refused, dropped or saw final.",

@@ -75,7 +75,7 @@ function optionsOf(run: ConformanceRun): FixedOptions {
   }
 }
 
-/** In turn each validator, so also the leader: as twins in odd seeds, and as a liar in even ones. */
+/** Each validator in turn, so also the leader: twins in odd seeds, and a liar in even ones. */
 function byzantineOf({ engine, seed }: ConformanceRun): ByzantineOptions {
   const index = Math.floor(seed / 2) % 4;
   const twins = { liars: [], twins: [index] };

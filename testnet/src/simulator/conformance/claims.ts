@@ -1,14 +1,12 @@
 /** What each consensus engine claims to survive. The conformance suite holds it to that. */
-import type { Prng } from "@pyralog/chain/base";
-import type { Engine, EngineContext, EngineName } from "@pyralog/chain/consensus";
-import type { Miner } from "@pyralog/node/ports";
+import type { EngineName } from "@pyralog/chain/consensus";
 import { faultKinds, type FaultKind } from "../faults/fault-table.ts";
 import type { FixedOptions } from "../options.ts";
-import type { SimPorts } from "../ports/index.ts";
+import type { EngineKit } from "./engine-kit.ts";
 import { pbftLiar } from "./pbft-liar.ts";
 import { simMiner } from "./sim-miner.ts";
 
-export interface Claim {
+export interface Claim extends EngineKit {
   readonly faults: readonly FaultKind[];
   /** It survives a validator whose key runs on two machines, and `liar` if there is one. */
   readonly isByzantine: boolean;
@@ -16,9 +14,6 @@ export interface Claim {
   readonly params?: Readonly<Record<string, number>>;
   /** Overrides for every case, such as a longer `healMsMax`. */
   readonly fixed?: FixedOptions;
-  readonly miner?: (ports: SimPorts) => Miner;
-  /** Makes a Byzantine engine of a correct one. */
-  readonly liar?: (engine: Engine, tools: { context: EngineContext; prng: Prng }) => Engine;
 }
 
 /** The classes whose names begin with one of the prefixes, such as `N`, `C1-` or `T1-skew`. */

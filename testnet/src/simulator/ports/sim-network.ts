@@ -68,6 +68,9 @@ export class SimNetwork {
   readonly #bansUntilMs = new Map<string, number>();
   #links: (one: PeerId, other: PeerId) => boolean = () => true;
 
+  /** Messages that were taken for sending. */
+  sent = 0;
+
   constructor(queue: EventQueue, prng: Prng) {
     this.#queue = queue;
     this.#prng = prng;
@@ -240,6 +243,7 @@ export class SimNetwork {
     const bytes = message.bytes.length;
     if (stream.count >= (narrow?.queueMessagesMax ?? rules.queueMessagesMax)) return false;
     if (stream.bytes + bytes > queueBytesMax[message.channel]) return false;
+    this.sent++;
     const copy = { channel: message.channel, bytes: passing.copy(message.bytes) };
     const bytesPerMs = narrow?.bytesPerMs ?? rules.bytesPerMs;
     const times = this.#happens(rules.repeatPerMille) ? 2 : 1;

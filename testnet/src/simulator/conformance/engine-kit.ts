@@ -1,0 +1,11 @@
+import type { Prng } from "@pyralog/chain/base";
+import type { Engine, EngineContext } from "@pyralog/chain/consensus";
+import type { Miner } from "@pyralog/node/ports";
+import type { SimPorts } from "../ports/index.ts";
+
+/** What a simulated node needs for an engine, beside the production code. */
+export interface EngineKit {
+  readonly miner?: (ports: SimPorts) => Miner;
+  /** Makes a Byzantine engine of a correct one. */
+  readonly liar?: (engine: Engine, tools: { context: EngineContext; prng: Prng }) => Engine;
+}
