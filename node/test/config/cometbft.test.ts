@@ -35,6 +35,7 @@ describe('chain.engine = "cometbft"', () => {
   it("refuses the embedded engine's state sync, failover and a mempool without recheck", () => {
     assert.throws(() => configWith({ "statesync.enable": "true" }), /excludes statesync\.enable/);
     assert.throws(() => configWith({ "mempool.recheck": "false" }), /excludes mempool\.recheck/);
+    assert.throws(() => configWith({ "rpc.stamp_bits": "8" }), /excludes rpc\.stamp_bits/);
     assert.throws(() => configWith({ "chain.abci_laddr": "127.0.0.1:26657" }), /rpc\.laddr/);
     writeFileSync(failoverPath(made.home), '{"portOffset": 2}');
     assert.throws(() => configWith(), /excludes failover/);
