@@ -10,6 +10,7 @@ import { certificateWire, kinds, signBytes, type Message, type Vote } from "./wi
 /** With its header; what remains of a message is for the votes of a new view. */
 const blockBytesMax = engineLimits.txBytesMax + 4096;
 const digestBytes = 32;
+const bareKinds = new Set<number>([kinds.prepare, kinds.commit, kinds.checkpoint]);
 
 export class Committee extends Members {
   readonly height: Height;
@@ -59,8 +60,7 @@ export class Committee extends Members {
     if (viewChanges.length > 0) return false;
     const isBare = block.length === 0 && prepares.length === 0;
     if (kind !== kinds.viewChange) {
-      const isVote = kind === kinds.prepare || kind === kinds.commit || kind === kinds.checkpoint;
-      return isVote && isBare && digest.length === digestBytes;
+      return bareKinds.has(kind) && isBare && digest.length === digestBytes;
     }
     if (digest.length === 0) return isBare;
     return message.preparedView < view && this.#isPrepared(message, message.preparedView);

@@ -61,21 +61,26 @@ export class Post {
   /** The message, if it is authentic, new and for this node. Those for others are relayed. */
   open(payload: Uint8Array, peer: PeerId): Message | undefined {
     const decoded = attempt(() => decode(payload));
-    if (decoded.kind === "refused") return void this.#links.punish(peer, "MESSAGE_MALFORMED");
+    if (decoded.kind === "refused") return this.#punish(peer, "MESSAGE_MALFORMED");
     const { group, sequence, message, body, signature } = decoded.value;
     const key = latin1FromBytes(signature);
     if (group !== this.group || this.#seen.has(key)) return undefined;
     const sender = this.#members.list[message.from - 1];
     const signed = { message: concatBytes([domains.letter, body]), signature };
     if (sender === undefined || !this.#context.verify({ ...signed, publicKey: sender.publicKey })) {
-      return void this.#links.punish(peer, "SIGNATURE_INVALID");
+      return this.#punish(peer, "SIGNATURE_INVALID");
     }
     this.#remember(key);
     if (message.to - 1 !== this.#self) {
-      return void this.#links.relay(payload, { signer: sender.address, peer });
+      this.#links.relay(payload, { signer: sender.address, peer });
+      return undefined;
     }
     this.#heardMs.set(message.from, this.#links.nowMs);
     return this.#isReplayed(message, sequence) ? undefined : message;
+  }
+
+  #punish(peer: PeerId, reason: string): undefined {
+    this.#links.punish(peer, reason);
   }
 
   #remember(key: string): void {

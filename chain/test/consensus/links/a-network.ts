@@ -98,6 +98,14 @@ class TestNode {
     return [...effects, ...answers.flatMap((answer) => this.step(answer))];
   }
 
+  fireTimers() {
+    for (const name of Array.from(this.timers.keys())) {
+      if (!(this.timers.get(name) <= this.#network.nowMs)) continue;
+      this.timers.delete(name);
+      this.step({ kind: "timeout", name });
+    }
+  }
+
   hear(payload, from = 4) {
     const bytes = linksWire.encodeFrame({ payload });
     return this.step({ kind: "received", peer: `${from}`, bytes });
@@ -164,13 +172,7 @@ export class Network {
     const endMs = this.nowMs + ms;
     for (this.deliver(); this.nowMs < endMs; this.deliver()) {
       this.nowMs += 50;
-      for (const node of this.nodes) {
-        for (const name of [...node.timers.keys()].toSorted()) {
-          if (!(node.timers.get(name) <= this.nowMs)) continue;
-          node.timers.delete(name);
-          node.step({ kind: "timeout", name });
-        }
-      }
+      for (const node of this.nodes) node.fireTimers();
     }
   }
 
@@ -178,7 +180,7 @@ export class Network {
     for (let letter = this.queue.shift(); letter !== undefined; letter = this.queue.shift()) {
       const { from, to, bytes } = letter;
       if (!this.passes({ from, to, ...linksWire.decodeFrame(bytes) })) continue;
-      this.nodes[to].step({ kind: "received", peer: `${from}`, bytes });
+      this.nodes[to].step({ kind: "received", peer: String(from), bytes });
     }
   }
 

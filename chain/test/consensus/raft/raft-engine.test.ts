@@ -63,7 +63,7 @@ describe("the raft engine", () => {
       return false;
     };
     network.run(400);
-    const forged = heartbeat.with(-1, heartbeat.at(-1) ^ 1);
+    const forged = heartbeat.with(heartbeat.length - 1, heartbeat.at(-1) ^ 1);
     assert.deepEqual(network.nodes[1].hear(forged), [
       { kind: "punish", peer: "4", reason: "SIGNATURE_INVALID" },
     ]);
