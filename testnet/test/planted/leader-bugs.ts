@@ -19,7 +19,7 @@ export const leaderBugs: readonly PlantedBug[] = [
     mistake: "the old members go on as if they were the new ones",
     edits: [{ file: raft, find: "next: isSameGroup ?", replace: "next: true ?" }],
     harness: { kind: "conformance", engine: "raft", name: "validator-change" },
-    fires: ["LIVENESS"],
+    fires: ["LIVENESS", "PROPOSAL_DROPPED"],
     seedsMax: 8,
   },
   {
