@@ -138,7 +138,9 @@ else if (splits !== undefined) command.error("error: --splits needs --cluster");
 else await runNetworks();
 
 async function runConformance(engine: EngineName): Promise<void> {
-  if (isCluster || isAcross || isFailover || isToMinimise || hours > 0 || splits !== undefined) {
+  if (
+    [isCluster, isAcross, isFailover, isToMinimise, hours > 0, splits !== undefined].includes(true)
+  ) {
     command.error("error: --consensus runs networks by --case, --seed and --seeds");
   }
   const names = casesOf(engine).filter((name) => name === (onlyCase ?? name));

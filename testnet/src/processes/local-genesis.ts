@@ -101,7 +101,8 @@ export function chainFromGenesis(text: string): LocalChain {
   return { chainId, ...identityIn({ app_state: parsed }) };
 }
 
-export function engineIn(text: string): EngineChoice | undefined {
+export function engineIn(text: string | undefined): EngineChoice | undefined {
+  if (text === undefined) return undefined;
   const genesis = parseGenesis(text);
   if (genesis.kind === "refused") throw genesis.error;
   return genesis.value.engine;

@@ -91,7 +91,7 @@ export async function openLocalNetwork(asked: NetworkOptions): Promise<LocalNetw
   const { mode = "network", nodesPerCluster = 1 } = madeNetwork(home);
   const clusters = new Set(nodes.map((name) => placeOf(name).cluster)).size;
   const first = genesis === undefined ? clusters : validatorsIn(genesis);
-  const engine = genesis === undefined ? undefined : engineIn(genesis);
+  const engine = engineIn(genesis);
   const shape = { mode, clusters, first, nodes: nodesPerCluster, engine };
   if (isGrowing(options, shape)) {
     const grown = {
@@ -133,7 +133,7 @@ async function createLocalNetwork(
     mode === "network"
       ? await createChain(options, { number, clusters, nodes })
       : { chain: noChain, accounts: [], genesis: undefined };
-  const engine = genesis === undefined ? undefined : engineIn(genesis);
+  const engine = engineIn(genesis);
   refuseUnsupported(engine, chainEngine);
   if (kept.length === 0) clearNetwork(home);
   mkdirSync(home, { recursive: true });
