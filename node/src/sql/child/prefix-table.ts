@@ -12,6 +12,8 @@ interface Parts {
   readonly query: string;
 }
 
+/** DuckDB works on 2,048 rows at once. Rows of NULLs, which hold no record, space the pages out. */
+const rowsPerPage = 64;
 const pagesPerFlush = 32;
 
 export class PrefixTable {
@@ -43,6 +45,10 @@ export class PrefixTable {
     if (columns === undefined) return;
     for (const column of columns) this.#appender.appendVarchar(column);
     this.#appender.endRow();
+    for (let row = 1; row < rowsPerPage; row++) {
+      for (const _ of columns) this.#appender.appendNull();
+      this.#appender.endRow();
+    }
     // The appender would hold thousands of rows, and each is a page.
     if (++this.#pages % pagesPerFlush === 0) this.#appender.flushSync();
     this.isEmpty = false;
