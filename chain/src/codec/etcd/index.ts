@@ -16,4 +16,5 @@ export * from "./maintenance.ts";
 export * from "./partitions.ts";
 export * from "./replication.ts";
 export * from "./sql.ts";
+export * from "./shards.ts";
 export * from "./watch.ts";

@@ -28,6 +28,7 @@ import { maintenanceMethods } from "./services/maintenance.ts";
 import { memberMethods } from "./services/members.ts";
 import { partitionMethods } from "./services/partitions.ts";
 import { replicationMethods } from "./services/replication.ts";
+import { shardMethods } from "./services/shards.ts";
 import { watchMethods } from "./services/watch.ts";
 import { sqlMethods } from "./sql/service.ts";
 
@@ -91,6 +92,7 @@ export function methodsOf(door: ClusterHandler, directory?: Promise<ClusterDirec
     ...grantMethods(door),
     ...discoveryMethods(door, directory),
     ...replicationMethods(door),
+    ...shardMethods(door),
   };
 }
 

@@ -9,6 +9,7 @@ import { checkWatchRequest, ClusterError, type Watcher } from "#cluster/mvcc";
 import type { RemoteWatcher } from "#federation/replication";
 import type { ClusterHandler } from "./cluster-handler.ts";
 import { fragmentsOf } from "./fragments.ts";
+import { localWatcher } from "./local-watcher.ts";
 import type { StreamCall } from "#api/grpc";
 import { etcdLimits as limits } from "./limits.ts";
 
@@ -119,7 +120,7 @@ export class WatchStream {
     }
     if (this.#isOver) return;
     const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
-    const watcher = remote ?? this.#door.backend.machine.watch(asked, wake);
+    const watcher = remote ?? localWatcher(this.#door.backend.machine, { request: asked, wake });
     const watch: Watch = { id, request: asked, watcher, remote, isQuiet: false };
     this.#watches.set(id, watch);
     this.#door.watchQuota.take(asked);
@@ -129,7 +130,7 @@ export class WatchStream {
 
   #isRemote({ key, rangeEnd }: etcd.WatchCreateRequest): boolean {
     const { replicator, backend } = this.#door;
-    if (replicator === undefined || backend.machine.replicas.isEmpty) return false;
+    if (replicator === undefined || backend.machine.replicas.isAlone) return false;
     return replicator.isRemote({ range: { ...etcd.rangeRequestWire.empty(), key, rangeEnd } });
   }
 

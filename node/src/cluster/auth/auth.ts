@@ -7,6 +7,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type AuthResponse, type MachineStore } from "#cluster/mvcc";
 import { Access, nobody, type Identity } from "./access.ts";
 import { AuthState, root } from "./auth-state.ts";
+import { encodeUsers, replaceUsers } from "./copy-users.ts";
 import { checkAccess } from "./request-access.ts";
 import { addRole, deleteRole, getRole, grantPermission, revokePermission } from "./roles.ts";
 import { issuedSecondOf, removeOldTokens, renewTokens, usedSecondOf } from "./tokens.ts";
@@ -44,6 +45,15 @@ export class Auth {
   token(token: string): { readonly user: string; readonly usedSecond: number } | undefined {
     const user = this.#state.userOfToken(token);
     return user === undefined ? undefined : { user, usedSecond: usedSecondOf(this.#state, token) };
+  }
+
+  /** Users, roles and whether they are on, for `replace` on another shard. */
+  snapshot(): Uint8Array {
+    return encodeUsers(this.#state);
+  }
+
+  replace(snapshot: Uint8Array): void {
+    replaceUsers(this.#state, snapshot);
   }
 
   /** The store holds what a load brought. */

@@ -125,6 +125,7 @@ export class KeyValueMachine {
       answer: (request: Partial<Request>) => this.#answer(whole(request)),
       lockOf: (range: KeyRange) => this.across.lockOf(range),
       endRevision: () => this.#endRevision(),
+      users: this.auth,
       wakeWatches: () => this.#watches.wakeAll(),
     };
     this.replicas = new Replicas(host, committed);

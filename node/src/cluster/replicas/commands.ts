@@ -141,6 +141,27 @@ export type ForwardedResult = MessageValue<typeof forwardedResultWire>;
 
 const promotionWire = message("pyralog.cluster.Promotion", { dropsOldCopy: bool(1) });
 
+export const copiedUsersWire = message("pyralog.cluster.CopiedUsers", {
+  digest: string(1),
+  snapshot: bytes(2),
+});
+
+export const shardCommandWire = message("pyralog.cluster.ShardCommand", {
+  /** This cluster's id. */
+  self: string(1),
+  /** From now on this root may send maps. */
+  join: optional(2, etcd.shardWire),
+  map: optional(3, etcd.shardMapWire),
+  /** A copy may skip versions; the root's own change must follow the present one. */
+  isCopy: bool(4),
+  users: optional(5, copiedUsersWire),
+  failed: optional(
+    6,
+    message("pyralog.cluster.MoveFailure", { number: safeUint64(1), reason: string(2) }),
+  ),
+});
+export type ShardCommand = MessageValue<typeof shardCommandWire>;
+
 export const commandWire = message("pyralog.cluster.ReplicaCommand", {
   prefix: bytes(1),
   /** The id of the cluster that the command comes from, or is about. */
@@ -168,5 +189,6 @@ export const commandWire = message("pyralog.cluster.ReplicaCommand", {
   changeSet: optional(17, etcd.changeSetRequestWire),
   /** Gives the next keys that were there before replication a state. */
   trackMore: bool(18),
+  shard: optional(19, shardCommandWire),
 });
 export type Command = MessageValue<typeof commandWire>;

@@ -22,6 +22,8 @@ import type { Routes } from "./routes.ts";
 export interface Host {
   readonly keyspace: Keyspace;
   readonly store: MachineStore;
+  /** A shard other than the root replaces its users with a copy. */
+  readonly users: { replace(snapshot: Uint8Array): void };
   /** Alarms, the permissions of the request's user, and locks. */
   readonly refusalOf: (request: Partial<etcd.InternalRaftRequest>) => ClusterError | undefined;
   /** Applies a client's write, with all checks, and leaves its revision open. */

@@ -6,7 +6,9 @@ export type { LoggedChange, RangeSummary, ChangeLog } from "./change-log.ts";
 export {
   batchWire,
   commandWire,
+  copiedUsersWire,
   forwardedResultWire,
+  shardCommandWire,
   writeWire,
   type Batch,
   type Change,
@@ -15,6 +17,7 @@ export {
   type ForwardedResult,
   type ForwardedWrite,
   type KeyView,
+  type ShardCommand,
   type Transaction,
 } from "./commands.ts";
 export { replicaLimits } from "./limits.ts";
@@ -38,5 +41,6 @@ export { Replicas, replicasRestoredNote } from "./replicas.ts";
 export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from "./requests.ts";
 export { hasSpareCopy } from "./promotion.ts";
 export type { Route } from "./routes.ts";
+export { assignedTo, describeShard, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";

@@ -8,6 +8,9 @@ export const replicaLimits = Object.freeze({
   prefixesMax: 256,
   prefixBytesMax: 1024,
   peersMax: 32,
+  /** Of a shard map: its shards, the root included, and its assigned prefixes. */
+  shardsMax: 512,
+  shardPrefixesMax: 1024,
   quotaBytesDefault: 1024 * mebibyte,
   skewMsDefault: 5_000,
   evictAfterMsDefault: 24 * 3_600_000,

@@ -153,6 +153,8 @@ function* takeOver(context: Context, replica: Replica): Work<void> {
   };
   yield* eachKey(context, { range: replica.range, visit });
   context.endRevision();
+  // Without keys nothing was written, and the present revision must stay readable.
+  replica.revisionFloor = Math.min(replica.revisionFloor, versions.revision - 1);
   replica.isServing = true;
 }
 

@@ -29,6 +29,9 @@ import { mergeBatch } from "./merge-batch.ts";
 import { adopt, dropCopy, force, hasSpareCopy, release, settle } from "./promotion.ts";
 import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
 import { Routes } from "./routes.ts";
+import { applyShardCommand, shardStateName } from "./shard-commands.ts";
+import { measureShard } from "./shard-load.ts";
+import { shardStateWire } from "./shards.ts";
 import { tidy } from "./tidy.ts";
 
 const folder = "replicas/prefix/";
@@ -71,6 +74,11 @@ export class Replicas {
     return this.routes.all.length === 0;
   }
 
+  /** Whether every request is served here. */
+  get isAlone(): boolean {
+    return this.isEmpty && !this.routes.shards.isSharded;
+  }
+
   /** After a restore, until an entry has given every prefix a new actor id. */
   get isRestored(): boolean {
     return this.#isRestored;
@@ -81,6 +89,7 @@ export class Replicas {
     for (const [, encoded] of store.scan(folder)) {
       this.routes.add(createReplica(replicaWire.decode(encoded)));
     }
+    this.routes.shards.state = shardStateWire.decode(store.get(shardStateName) ?? emptyBytes);
     this.#isRestored = store.get(restoredName) !== undefined;
     this.log.loaded();
   }
@@ -128,6 +137,10 @@ export class Replicas {
     return error === undefined ? ok(emptyBytes) : refused(error);
   }
 
+  measure(written: ReadonlyMap<string, number>): Work<readonly etcd.PrefixLoad[]> {
+    return measureShard(this.#context, written);
+  }
+
   keysOf({ range }: Replica): number {
     return this.#context.keyspace.versions.count(range);
   }
@@ -171,6 +184,10 @@ export class Replicas {
 
   *#administer(command: Command): Work<Refusal> {
     const context = this.#context;
+    if (command.shard !== undefined) return yield* applyShardCommand(context, command.shard);
+    const isOperator = (command.configure ?? command.remove ?? command.force) !== undefined;
+    const error = isOperator ? this.routes.checkReplicable(command.prefix) : undefined;
+    if (error !== undefined) return error;
     if (command.configure !== undefined) return yield* configure(context, command.configure);
     if (command.tidy !== undefined) {
       yield* tidy(context, command.tidy);

@@ -3,8 +3,9 @@ import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { integerFrom } from "#cluster/crdt";
 import { ClusterError, SortedEntries, touchedKeys, type KeyRange } from "#cluster/mvcc";
-import { describePrefix, isActiveActive, isHome, linkOf, type Replica } from "./replica.ts";
+import { describePrefix, isActiveActive, isHome, linkOf, rangeOfPrefix, type Replica } from "./replica.ts";
 import { putsOf, type Request } from "./requests.ts";
+import { describeShard, Shards } from "./shards.ts";
 
 export type Route =
   | { readonly kind: "local" }
@@ -18,6 +19,7 @@ export type Route =
 const local = ok<Route>({ kind: "local" });
 
 export class Routes {
+  readonly shards: Shards = new Shards((prefix) => this.get(prefix));
   /** No prefix starts with another. */
   readonly #sorted = new SortedEntries<Replica>();
   #all: readonly Replica[] = [];
@@ -55,6 +57,12 @@ export class Routes {
 
   /** A read is local unless the prefix is remote. */
   routeOf(request: Request, access: "read" | "write"): Result<Route, ClusterError> {
+    if (this.shards.isSharded) {
+      const owner = this.shards.ownerOf(request);
+      if (owner.kind === "refused") return owner;
+      const { value: home } = owner;
+      if (home !== undefined) return ok({ kind: "forward", home, isRemote: true });
+    }
     if (this.#all.length === 0) return local;
     const ranges = [...touchedKeys(request)];
     const isElsewhere = (one: Replica): boolean =>
@@ -79,8 +87,12 @@ export class Routes {
     const route = this.routeOf(request, access);
     if (route.kind === "refused") return route.error;
     if (route.value.kind === "forward") {
-      return new ClusterError("REPLICA_NOT_HOME", `send this request to ${route.value.home.name}`);
+      const { id, name } = route.value.home;
+      const home = describeShard(this.shards.get(id)) || name;
+      return new ClusterError("REPLICA_NOT_HOME", `send this request to ${home}`);
     }
+    const refusal = this.shards.isSharded ? this.shards.check(request) : undefined;
+    if (refusal !== undefined) return refusal;
     if (access === "read" || this.#all.length === 0) return undefined;
     for (const put of putsOf(request)) {
       const replica = this.holderOf(latin1FromBytes(put.key));
@@ -90,13 +102,37 @@ export class Routes {
     return undefined;
   }
 
+  /** A shard replicates only its own keys, and leaves the replica of a move alone. */
+  checkReplicable(prefix: Uint8Array): ClusterError | undefined {
+    const { moving, state } = this.shards;
+    const replica = this.get(prefix);
+    if (replica !== undefined) {
+      return replica === moving ? new ClusterError("SHARD_BUSY", "the prefix is moving") : undefined;
+    }
+    const pieces = this.shards.piecesOf(rangeOfPrefix(latin1FromBytes(prefix)));
+    const other = pieces.find(({ shard }) => shard.id !== state.self)?.shard;
+    return other && new ClusterError("REPLICA_CONFLICT", `the shard ${other.name} has keys of it`);
+  }
+
+  /** Whether the cluster is another shard, or shares a prefix with this one. */
+  isPeer(id: string): boolean {
+    return this.shards.get(id) !== undefined || this.#all.some((one) => linkOf(one, id));
+  }
+
   /** Whether a cross-cluster transaction may lock the keys: only their home orders all writes. */
   isLockable(txn: etcd.TxnRequest): boolean {
+    if (this.shards.isSharded && !(this.shards.isRoot && this.#isOwn({ txn }))) return false;
     return this.#first([...touchedKeys({ txn })], ({ isServing }) => !isServing) === undefined;
   }
 
   /** The prefixes of a peer's request: each must be shared with it, and served here. */
   servedTo(peer: string, request: Request): Result<readonly Replica[], ClusterError> {
+    if (this.shards.get(peer) !== undefined) {
+      // The sender's map, or this one, is about to be replaced.
+      if (!this.#isOwn(request)) return refused(new ClusterError("REPLICA_MOVING"));
+      const error = this.checkLocal(request, "read");
+      return error === undefined ? ok([]) : refused(error);
+    }
     const replicas = new Set<Replica>();
     for (const range of touchedKeys(request)) {
       const replica = this.#containing(range);
@@ -107,6 +143,11 @@ export class Routes {
       replicas.add(replica);
     }
     return replicas.size > 0 ? ok([...replicas]) : refused(new ClusterError("REPLICA_NOT_SHARED"));
+  }
+
+  #isOwn(request: Request): boolean {
+    const owner = this.shards.ownerOf(request);
+    return owner.kind === "ok" && owner.value === undefined;
   }
 
   #first(ranges: readonly KeyRange[], isFound: (one: Replica) => boolean): Replica | undefined {

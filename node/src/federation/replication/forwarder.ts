@@ -5,6 +5,7 @@ import { dominates } from "#cluster/crdt";
 import { ClusterError, DeferredAnswer, storedRules, type Outcome } from "#cluster/mvcc";
 import {
   checkForwardable,
+  describeShard,
   forwardedResultWire,
   type ForwardedResult,
   type Route,
@@ -55,7 +56,7 @@ export class Forwarder {
     const { request, route } = forwarding;
     const { put, deleteRange, txn } = request;
     const error = checkForwardable(request);
-    if (error !== undefined) throw error;
+    if (error !== undefined) throw this.#explained(error, route);
     // The client may have read its revisions from another member.
     if (txn !== undefined && !route.isRemote) await this.#parts.member.readBarrier();
     const views = route.isRemote ? [] : viewsOf(this.#parts.member.machine, txn);
@@ -76,6 +77,17 @@ export class Forwarder {
   read(forwarding: Forwarding): Promise<ForwardedResult> {
     const { range, txn } = forwarding.request;
     return this.#ask(forwarding, { range, txn });
+  }
+
+  /** Between shards, a refusal says where the request would be served. */
+  #explained(error: ClusterError, { home }: Forwarding["route"]): ClusterError {
+    const { shards } = this.#parts.replicas.routes;
+    const [own, owner] = [shards.get(shards.state.self), shards.get(home.id)];
+    if (own === undefined || owner === undefined) return error;
+    const remedy = `connect to ${describeShard(owner)}`;
+    if (error.code !== "REPLICA_LEASE") return new ClusterError(error.code, remedy);
+    const detail = `${own.name} has the lease and ${owner.name} the keys; ${remedy}`;
+    return new ClusterError("SHARDS_SPANNED", detail);
   }
 
   #sessionOf(home: string): Session {

@@ -31,6 +31,14 @@ export const linkLimits = Object.freeze({
   /** A planned promotion renews its preparation so often; the leader ends one that is not. */
   prepareRenewMs: 2_000,
   prepareSilentMsMax: 10_000,
+  /** The root contacts an idle shard so often. */
+  shardSyncMs: 2_000,
+  /** A move between shards is cancelled when it has been failing for so long. */
+  moveFailingMsMax: 60_000,
+  /** A shard waits so long for the root to end a move that an operator asked of it. */
+  moveMsMax: 24 * 3_600_000,
+  /** `shard balance` counts writes for at most so long. */
+  sampleMsMax: 20_000,
   /** Of a repair: the parts of a range that differs, and the keys that are sent unasked. */
   rangeParts: 16,
   leafKeysMax: 4,

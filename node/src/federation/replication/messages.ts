@@ -15,6 +15,7 @@ import {
 } from "@pyralog/chain/codec";
 import { dotWire } from "#cluster/crdt";
 import { batchWire, placementWire, writeWire } from "#cluster/replicas";
+import { shardCallWire } from "./shards/messages.ts";
 
 /** A cluster's side of a prefix. */
 export const aboutWire = message("pyralog.replication.About", {
@@ -56,6 +57,7 @@ export const callWire = message("pyralog.replication.Call", {
   txn: optional(6, etcd.txnRequestWire),
   /** Answered with a `WatchResponse`: the next events; without a start revision, the revision. */
   watch: optional(7, etcd.watchCreateRequestWire),
+  shard: optional(8, shardCallWire),
 });
 export type Call = MessageValue<typeof callWire>;
 

@@ -17,7 +17,8 @@ export interface ReplicatorParts {
   readonly member: Pick<
     ClusterBackend,
     "machine" | "propose" | "readBarrier" | "status" | "header"
-  >;
+  > &
+    Partial<Pick<ClusterBackend, "members" | "allocateIds">>;
   /** It exists only once the cluster has an identity. */
   readonly network: Promise<ClusterNetwork>;
   readonly clock: Clock;

@@ -12,6 +12,7 @@ import { linkLimits } from "./limits.ts";
 import { hasCode, isExpected, Parts, type ReplicatorParts } from "./parts.ts";
 import { RemoteWatcher } from "./remote-watcher.ts";
 import { servePeer } from "./serve-peer.ts";
+import { Sharding } from "./shards/sharding.ts";
 import { subscribe } from "./subscriber.ts";
 
 type Request = Partial<etcd.InternalRaftRequest>;
@@ -21,6 +22,7 @@ const rerouted = ["REPLICA_MOVING", "REPLICA_UNREACHABLE", "KEY_HELD", "CHAIN_BE
 
 export class Replicator {
   readonly admin: Administration;
+  readonly sharding: Sharding;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #forwarder: Forwarder;
@@ -38,9 +40,11 @@ export class Replicator {
     this.#calls = new Calls(parts);
     this.#forwarder = new Forwarder(parts, this.#calls);
     this.admin = new Administration(parts, this.#calls);
+    const sharding = new Sharding({ parts, calls: this.#calls, admin: this.admin });
+    this.sharding = sharding;
     parts.spawn(
       given.network.then((network) =>
-        network.accept((stream) => parts.spawn(servePeer(parts, stream))),
+        network.accept((stream) => parts.spawn(servePeer(parts, { stream, sharding }))),
       ),
     );
     this.#tick();
@@ -56,13 +60,14 @@ export class Replicator {
   /** Takes a client's request to this cluster's log, or to the home of its keys. */
   propose(request: Request): Promise<Result<Outcome, ClusterError>> {
     const { member, replicas } = this.#parts;
-    if (replicas.isEmpty) return member.propose(request);
+    if (replicas.isAlone) return member.propose(request);
     return this.#write(request).then(ok, (error: unknown) => refused(asClusterError(error)));
   }
 
   /** Whether `read` and `watch` are to be used for these keys. */
   isRemote(request: Request): boolean {
-    return this.#parts.replicas.routes.checkLocal(request, "read") !== undefined;
+    const route = this.#parts.replicas.routes.routeOf(request, "read");
+    return route.kind === "refused" || route.value.kind === "forward";
   }
 
   /**
@@ -146,8 +151,9 @@ export class Replicator {
     // A snapshot from the leader replaces the machine.
     parts.replicas.onChange = (prefix) => parts.wake(prefix);
     parts.wakeAll();
-    if (parts.replicas.isEmpty || !parts.isLeader) this.#leadingSinceMs = undefined;
+    if (parts.replicas.isAlone || !parts.isLeader) this.#leadingSinceMs = undefined;
     else this.#lead();
+    this.sharding.tick();
     this.#cancelTick = parts.given.timers.after(linkLimits.tickMs, () => this.#tick());
   }
 

@@ -10,11 +10,11 @@ import {
   checkWatchRequest,
   ClusterError,
   isReadOnly,
+  keyRange,
 } from "#cluster/mvcc";
 import {
   checkForwardable,
   forwardedResultWire,
-  linkOf,
   operationsOf,
   replicaLimits,
   type ForwardedWrite,
@@ -26,17 +26,23 @@ import { linkLimits } from "./limits.ts";
 import { aboutWire, replyWire, requestWire, type Call, type Reply } from "./messages.ts";
 import type { Parts } from "./parts.ts";
 import { publish } from "./publisher.ts";
+import type { Sharding } from "./shards/sharding.ts";
 
 /** A client's request may be nested as deeply as the default allows; the log allows 128. */
 const requestRules = { depthMax: 112 };
 const watchBatchBytes = 1024 * 1024;
 
-export async function servePeer(parts: Parts, stream: ClusterStream): Promise<void> {
+interface Served {
+  readonly stream: ClusterStream;
+  readonly sharding: Sharding;
+}
+
+export async function servePeer(parts: Parts, { stream, sharding }: Served): Promise<void> {
   try {
     const first = await parts.within(linkLimits.answerMsMax, stream.receive());
     if (first === undefined) return;
     const { report } = requestWire.decode(first, requestRules);
-    if (report === undefined) await serveCalls(parts, { stream, first });
+    if (report === undefined) await serveCalls(parts, { stream, sharding, first });
     else await publish(parts, { stream, report });
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
@@ -52,7 +58,7 @@ function refusalOf({ code, detail }: ClusterError): Reply {
 
 async function serveCalls(
   parts: Parts,
-  { stream, first }: { readonly stream: ClusterStream; readonly first: Uint8Array },
+  { stream, sharding, first }: Served & { readonly first: Uint8Array },
 ): Promise<void> {
   const peer = stream.cluster;
   let [inFlight, sent] = [0, Promise.resolve()];
@@ -60,7 +66,7 @@ async function serveCalls(
     let reply: Reply;
     try {
       if (++inFlight > linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
-      reply = { ...replyWire.empty(), value: await answer(parts, { peer, call }) };
+      reply = { ...replyWire.empty(), value: await answer(parts, { peer, call, sharding }) };
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
       reply = refusalOf(error);
@@ -71,9 +77,8 @@ async function serveCalls(
   for (let frame: Uint8Array | undefined = first; frame; frame = await stream.receive()) {
     const { call } = requestWire.decode(frame, requestRules);
     if (call === undefined || parts.isClosed) return;
-    const isPeer = parts.replicas.routes.all.some((replica) => linkOf(replica, peer) !== undefined);
     // A stranger gets one answer. A peer that does not read its answers is not read either.
-    if (!isPeer) return serve(call);
+    if (!parts.replicas.routes.isPeer(peer)) return serve(call);
     parts.spawn(serve(call));
     await sent;
   }
@@ -84,13 +89,14 @@ interface Asked {
   readonly call: Call;
 }
 
-async function answer(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
+async function answer(parts: Parts, { peer, call, sharding }: Asked & Pick<Served, "sharding">): Promise<Uint8Array> {
   const { write, release, watch, describe } = call;
   if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
   if (write !== undefined) return applyWrite(parts, { peer, write });
   if (watch !== undefined) return pollWatch(parts, { peer, watch });
   if (call.range !== undefined || call.txn !== undefined) return read(parts, { peer, call });
   await parts.member.readBarrier();
+  if (call.shard !== undefined) return sharding.serve(peer, call.shard);
   const { replica, address } = new Binding(parts, { prefix: release?.prefix ?? describe, peer });
   if (release !== undefined) await parts.command({ ...address, release });
   return aboutWire.encode(aboutOf(replica));
@@ -101,7 +107,7 @@ async function applyWrite(
   { peer, write }: { readonly peer: string; readonly write: ForwardedWrite },
 ): Promise<Uint8Array> {
   refuse(checkWrite(write));
-  const isShared = (): boolean => parts.replicas.routes.all.some((one) => linkOf(one, peer));
+  const isShared = (): boolean => parts.replicas.routes.isPeer(peer);
   if (!isShared()) await parts.member.readBarrier();
   if (!isShared()) throw new ClusterError("REPLICA_NOT_SHARED");
   const outcome = await parts.command({ peer, write });
@@ -163,7 +169,7 @@ async function pollWatch(
   const { machine } = parts.member;
   const range = { ...etcd.rangeRequestWire.empty(), key: watch.key, rangeEnd: watch.rangeEnd };
   const served = (): number => floorOf(parts.replicas.routes.servedTo(peer, { range }));
-  const floor = served();
+  const floor = Math.max(served(), parts.replicas.routes.shards.floorOf(keyRange(watch.key, watch.rangeEnd)));
   if (watch.startRevision <= 0n) return watchResponse({ revision: machine.revision });
   if (watch.startRevision <= floor) return watchResponse({ compactRevision: floor + 1 });
   let wake: (() => void) | undefined;

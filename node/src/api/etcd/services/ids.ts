@@ -3,6 +3,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "#cluster/mvcc";
 import type { ClusterBackend } from "#cluster/machine";
 import { idCountMax } from "#cluster/obelisk";
+import type { Replicator } from "#federation/replication";
 import { inTime } from "../request-timeout.ts";
 import { unary, type Caller, type Methods } from "#api/grpc";
 
@@ -11,6 +12,7 @@ const kinds: ReadonlySet<number> = new Set(Object.values(etcd.idKind));
 /** Who may ask, and who gives them out. */
 interface IdDoor {
   readonly backend: Pick<ClusterBackend, "allocateIds">;
+  readonly replicator?: Replicator | undefined;
   assertKnown(caller: Caller): void;
 }
 
@@ -22,7 +24,8 @@ export function idMethods(door: IdDoor): Methods {
         door.assertKnown(caller);
         if (!kinds.has(kind)) throw new ClusterError("ID_KIND_UNKNOWN");
         if (count === 0 || count > idCountMax) throw new ClusterError("ID_COUNT_INVALID");
-        return { first: await inTime(door.backend.allocateIds({ kind, count })), count };
+        const fromRoot = door.replicator?.sharding.allocateIds({ kind, count });
+        return { first: await inTime(fromRoot ?? door.backend.allocateIds({ kind, count })), count };
       },
     ),
   };

@@ -1,0 +1,100 @@
+/** The shard map and its administration (pyralog.cluster.v1.Shards). */
+import {
+  bool,
+  bytes,
+  embedded,
+  message,
+  optional,
+  repeated,
+  safeUint64,
+  string,
+  strings,
+  uint32,
+  type MessageValue,
+} from "../wire/index.ts";
+import { responseHeaderWire } from "./kv.ts";
+
+export const shardWire = message("pyralog.cluster.v1.Shard", {
+  /** The cluster's id and name, as discovery lists them. */
+  id: string(1),
+  name: string(2),
+  /** The client URLs of its members. */
+  endpoints: strings(3),
+});
+export type Shard = MessageValue<typeof shardWire>;
+
+const shardMoveWire = message("pyralog.cluster.v1.ShardMove", {
+  /** The version of the map that began it. */
+  number: safeUint64(1),
+  prefix: bytes(2),
+  /** Ids of shards. */
+  from: string(3),
+  to: string(4),
+  /** Why it is being cancelled, if it is. */
+  failure: string(5),
+});
+export type ShardMove = MessageValue<typeof shardMoveWire>;
+
+/** A key belongs to the shard of its longest assigned prefix, and otherwise to the root. */
+export const shardMapWire = message("pyralog.cluster.v1.ShardMap", {
+  /** Zero in a cluster that was never sharded. */
+  version: safeUint64(1),
+  /** The root comes first. */
+  shards: repeated(2, shardWire),
+  /** In the order of their prefixes. `shard` is an id. */
+  assignments: repeated(
+    3,
+    message("pyralog.cluster.v1.ShardAssignment", { prefix: bytes(1), shard: string(2) }),
+  ),
+  move: optional(4, shardMoveWire),
+  /** Why the last move was cancelled, if it was. */
+  failure: string(5),
+});
+export type ShardMap = MessageValue<typeof shardMapWire>;
+
+const prefixLoadWire = message("pyralog.cluster.v1.PrefixLoad", {
+  /** An assigned prefix, a top-level directory of the root, or empty for the root's other keys. */
+  prefix: bytes(1),
+  keys: safeUint64(2),
+  bytes: safeUint64(3),
+  /** During the sample. */
+  writes: safeUint64(4),
+  /** False if it has leases, or overlaps a replicated prefix or another shard's. */
+  isMovable: bool(5),
+});
+export type PrefixLoad = MessageValue<typeof prefixLoadWire>;
+
+export const shardLoadWire = message("pyralog.cluster.v1.ShardLoad", {
+  shard: string(1),
+  isReachable: bool(2),
+  prefixes: repeated(3, prefixLoadWire),
+});
+export type ShardLoad = MessageValue<typeof shardLoadWire>;
+
+export const shardMapRequestWire = message("pyralog.cluster.v1.ShardMapRequest", {});
+
+/** Lets the root make this cluster one of its shards. The cluster must be empty. */
+export const shardJoinRequestWire = message("pyralog.cluster.v1.ShardJoinRequest", {
+  /** An id. */
+  root: string(1),
+});
+
+/** `Add` and `Remove` take a shard, `Move` also a prefix, and `List` only `sampleMs`. */
+export const shardRequestWire = message("pyralog.cluster.v1.ShardRequest", {
+  /** A name or an id. */
+  shard: string(1),
+  prefix: bytes(2),
+  /** For how long writes are counted. */
+  sampleMs: uint32(3),
+});
+export type ShardRequest = MessageValue<typeof shardRequestWire>;
+
+export const shardsResponseWire = message("pyralog.cluster.v1.ShardsResponse", {
+  header: optional(1, responseHeaderWire),
+  map: embedded(2, shardMapWire),
+  /** The id of the shard that answers; empty if the cluster is not sharded. */
+  self: string(3),
+  /** Only from `List`. */
+  loads: repeated(4, shardLoadWire),
+});
+export type ShardsResponse = MessageValue<typeof shardsResponseWire>;

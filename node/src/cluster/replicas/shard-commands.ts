@@ -1,0 +1,109 @@
+/**
+ * Applies a new shard map. A move is a replica in remote mode between two shards, which exists for
+ * as long as the map names the move: one entry changes both, so no key ever has two owners.
+ */
+import { emptyBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError, endless } from "#cluster/mvcc";
+import type { ShardCommand } from "./commands.ts";
+import { configure, remove } from "./configure.ts";
+import type { Context } from "./context.ts";
+import { dropCopy } from "./promotion.ts";
+import type { Replica } from "./replica.ts";
+import { shardStateWire, type ShardState } from "./shards.ts";
+
+type Refusal = ClusterError | undefined;
+
+export const shardStateName = "shards/state";
+/** Only the cluster's own quota limits a move. */
+const quotaBytes = 2 ** 50;
+
+/** @yields between batches of keys */
+export function* applyShardCommand(context: Context, command: ShardCommand): Work<Refusal> {
+  const { self, join, map, users, failed, isCopy } = command;
+  const { shards } = context.routes;
+  const { state } = shards;
+  if (join !== undefined) return joinRoot(context, { self, root: join });
+  if (failed !== undefined && failed.number === state.map.move?.number) {
+    save(context, { failure: failed.reason });
+  }
+  if (users !== undefined && shards.isSharded && !shards.isRoot) {
+    context.users.replace(users.snapshot);
+    save(context, { usersDigest: users.digest });
+  }
+  if (map === undefined) return undefined;
+  const isSameRoot = !shards.isSharded || state.map.shards[0]?.id === map.shards[0]?.id;
+  if (!isSameRoot || (!isCopy && map.version !== state.map.version + 1)) {
+    return new ClusterError("SHARD_BUSY", "the map changed meanwhile; try again");
+  }
+  if (map.version > state.map.version) yield* adoptMap(context, { self, map });
+  return undefined;
+}
+
+function joinRoot(
+  context: Context,
+  { self, root }: { readonly self: string; readonly root: etcd.Shard },
+): Refusal {
+  const { shards, all } = context.routes;
+  const { map } = shards.state;
+  if (shards.get(self) !== undefined) {
+    const [present] = map.shards;
+    if (present?.id === root.id) return undefined;
+    return new ClusterError("SHARD_INVALID", `this cluster is a shard of ${present?.name}`);
+  }
+  if (all.length > 0 || context.keyspace.versions.count({ from: "", to: endless }) > 0) {
+    return new ClusterError("SHARD_INVALID", "a new shard must have no keys and no replicas");
+  }
+  const waiting = { ...etcd.shardMapWire.empty(), shards: [root] };
+  save(context, { ...shardStateWire.empty(), self, map: waiting });
+  context.wakeWatches();
+  return undefined;
+}
+
+function* adoptMap(context: Context, next: Pick<ShardState, "self" | "map">): Work<void> {
+  const { shards } = context.routes;
+  const { move } = next.map;
+  const isNew = move?.number !== shards.state.map.move?.number;
+  const { moving } = shards;
+  // The source decides a cancellation: once it has released the prefix, the move must go on.
+  const isKept = move?.failure !== "" && move?.from === next.self && moving?.isServing === true;
+  if (moving !== undefined && (isNew || isKept)) yield* endMove(context, moving);
+  save(context, { ...next, ...(isNew ? { failure: "" } : {}) });
+  if (isNew && move?.failure === "") yield* beginMove(context, move);
+  context.wakeWatches();
+}
+
+function* beginMove(context: Context, { prefix, from, to }: etcd.ShardMove): Work<void> {
+  const { shards } = context.routes;
+  const { self: id } = shards.state;
+  const [self, home, peer] = [id, from, id === from ? to : from].map((one) => shards.get(one));
+  if ((id !== from && id !== to) || self === undefined || peer === undefined) return;
+  const mode = etcd.replicaMode.remote;
+  const request = { ...etcd.replicaAddRequestWire.empty(), prefix, mode, quotaBytes };
+  const command = { request, self, home, peers: [peer], learned: undefined, hasPeerCopy: false };
+  const error =
+    context.routes.get(prefix) === undefined
+      ? yield* configure(context, command)
+      : new ClusterError("REPLICA_CONFLICT", "it is replicated; run replica remove first");
+  save(context, error === undefined ? { moving: prefix } : { failure: error.message });
+}
+
+function* endMove(context: Context, replica: Replica): Work<void> {
+  const { prefix, key, isServing, revisionFloor: revision } = replica;
+  const { floors } = context.routes.shards.state;
+  const { compactRevision } = context.keyspace.versions;
+  const isUnmoved = isServing && revision === 0;
+  const others = floors.filter(
+    (floor) => floor.revision >= compactRevision && !latin1FromBytes(floor.prefix).startsWith(key),
+  );
+  if (!isServing) yield* dropCopy(context, replica);
+  yield* remove(context, { replica, peers: [] });
+  const arrived = isServing ? [{ prefix, revision }] : [];
+  save(context, { moving: emptyBytes, floors: isUnmoved ? floors : [...others, ...arrived] });
+}
+
+function save({ routes: { shards }, store }: Context, change: Partial<ShardState>): void {
+  const encoded = shardStateWire.encode({ ...shards.state, ...change }).slice();
+  store.set(shardStateName, encoded);
+  shards.state = shardStateWire.decode(encoded);
+}

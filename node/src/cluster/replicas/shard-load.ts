@@ -1,0 +1,55 @@
+/** Measures the prefixes of this shard, for `shard list` and `shard balance`. */
+import { bytesFromLatin1, latin1FromBytes, type Work } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { endless } from "#cluster/mvcc";
+import { eachKey, type Context } from "./context.ts";
+import { replicaLimits } from "./limits.ts";
+import { rangeOfPrefix } from "./replica.ts";
+
+type Load = { -readonly [Name in keyof etcd.PrefixLoad]: etcd.PrefixLoad[Name] };
+
+/**
+ * `written` counts the writes of each key during a sample.
+ * @yields between batches of keys
+ */
+export function* measureShard(
+  context: Context,
+  written: ReadonlyMap<string, number>,
+): Work<readonly etcd.PrefixLoad[]> {
+  const { routes, keyspace } = context;
+  const { shards } = routes;
+  const loads = new Map<string, Load>();
+  const loadOf = (prefix: string): Load => {
+    const known = loads.get(prefix);
+    if (known !== undefined) return known;
+    const range = rangeOfPrefix(prefix);
+    const isWhole = shards.piecesOf(range).length <= 1 && routes.overlapping(range).length === 0;
+    const isMovable = prefix !== "" && isWhole;
+    const load = { prefix: bytesFromLatin1(prefix), keys: 0, bytes: 0, writes: 0, isMovable };
+    loads.set(prefix, load);
+    return load;
+  };
+  const loadAt = (key: string): Load => {
+    const assigned = shards.prefixOf(key);
+    if (assigned !== "") return loadOf(assigned);
+    const directory = key.slice(0, key.indexOf("/", 1) + 1);
+    const hasRoom =
+      loads.size < replicaLimits.shardPrefixesMax &&
+      directory.length <= replicaLimits.prefixBytesMax;
+    return loadOf(hasRoom || loads.has(directory) ? directory : "");
+  };
+  for (const { prefix, shard } of shards.state.map.assignments) {
+    if (shard === shards.state.self) loadOf(latin1FromBytes(prefix));
+  }
+  yield* eachKey(context, {
+    range: { from: "", to: endless },
+    visit({ history: { key }, bytes }) {
+      const load = loadAt(key);
+      load.keys++;
+      load.bytes += bytes;
+      if (keyspace.leases.leaseOf(key) !== 0n) load.isMovable = false;
+    },
+  });
+  for (const [key, writes] of written) loadAt(key).writes += writes;
+  return [...loads.values()];
+}

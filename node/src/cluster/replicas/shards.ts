@@ -1,0 +1,206 @@
+/**
+ * This shard's copy of the shard map, and which shard serves a key. While a prefix moves, its two
+ * shards go by the placement of the move's replica, which changes before the map does.
+ */
+import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
+import {
+  bytes,
+  embedded,
+  etcd,
+  message,
+  repeated,
+  safeUint64,
+  string,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+import { ClusterError, endless, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { rangeOfPrefix, type Replica } from "./replica.ts";
+import { operationsOf, type Request } from "./requests.ts";
+
+export const shardStateWire = message("pyralog.cluster.ShardState", {
+  self: string(1),
+  map: embedded(2, etcd.shardMapWire),
+  /** For each prefix that moved here, the last revision that may be another shard's. */
+  floors: repeated(
+    3,
+    message("pyralog.cluster.RevisionFloor", { prefix: bytes(1), revision: safeUint64(2) }),
+  ),
+  /** The prefix of the replica that was made for a move; empty if there is none. */
+  moving: bytes(4),
+  /** Why this shard cannot do its part of the map's move. */
+  failure: string(5),
+  /** Of the users that were last copied from the root. */
+  usersDigest: string(6),
+});
+export type ShardState = MessageValue<typeof shardStateWire>;
+
+/** A range whose keys are all on one shard. */
+export interface ShardPiece {
+  readonly range: KeyRange;
+  readonly shard: etcd.Shard;
+}
+
+/** The keys from `from` up to the next segment belong to `shard`, under the assigned `prefix`. */
+interface Segment {
+  readonly from: string;
+  readonly prefix: string;
+  readonly shard: string;
+}
+
+const userChanges = [
+  "authEnable",
+  "authDisable",
+  "authUserAdd",
+  "authUserDelete",
+  "authUserChangePassword",
+  "authUserGrantRole",
+  "authUserRevokeRole",
+  "authRoleAdd",
+  "authRoleDelete",
+  "authRoleGrantPermission",
+  "authRoleRevokePermission",
+] as const;
+
+/** Stands for the shard of a moving prefix, which `#resolved` looks up. */
+const inMotion = "";
+
+export class Shards {
+  #state = shardStateWire.empty();
+  #segments: readonly Segment[] = [];
+  #byId = new Map<string, etcd.Shard>();
+  readonly #replicaOf: (prefix: Uint8Array) => Replica | undefined;
+
+  constructor(replicaOf: (prefix: Uint8Array) => Replica | undefined) {
+    this.#replicaOf = replicaOf;
+  }
+
+  get state(): ShardState {
+    return this.#state;
+  }
+
+  set state(state: ShardState) {
+    const { map, moving } = state;
+    this.#state = state;
+    this.#byId = new Map(map.shards.map((shard) => [shard.id, shard]));
+    const owners = new Map(map.assignments.map((one) => [latin1FromBytes(one.prefix), one.shard]));
+    if (moving.length > 0) owners.set(latin1FromBytes(moving), inMotion);
+    this.#segments = segmentsOf(owners.set("", map.shards[0]?.id ?? ""));
+  }
+
+  get isSharded(): boolean {
+    return this.#state.self !== "";
+  }
+
+  get isRoot(): boolean {
+    return this.#state.map.shards[0]?.id === this.#state.self;
+  }
+
+  /** The replica of the move that this shard takes part in. */
+  get moving(): Replica | undefined {
+    const { moving } = this.#state;
+    return moving.length === 0 ? undefined : this.#replicaOf(moving);
+  }
+
+  get(id: string): etcd.Shard | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** The range, cut wherever its shard changes. Empty in an unsharded cluster. */
+  piecesOf({ from, to }: KeyRange): readonly ShardPiece[] {
+    const pieces: ShardPiece[] = [];
+    for (let at = this.#indexOf(from); ; at++) {
+      const segment = this.#segments[at];
+      const shard = segment && this.get(this.#resolved(segment));
+      if (segment === undefined || shard === undefined) return pieces;
+      const next = this.#segments[at + 1]?.from ?? endless;
+      const joined = pieces.at(-1)?.shard === shard ? pieces.pop() : undefined;
+      const start = joined?.range.from ?? (segment.from > from ? segment.from : from);
+      pieces.push({ range: { from: start, to: next < to ? next : to }, shard });
+      if (next >= to) return pieces;
+    }
+  }
+
+  /** The longest assigned or moving prefix of the key; empty if it has none. */
+  prefixOf(key: string): string {
+    return this.#segments[this.#indexOf(key)]?.prefix ?? "";
+  }
+
+  /** The one other shard that has all keys of the request; undefined if this one has them. */
+  ownerOf(request: Request): Result<etcd.Shard | undefined, ClusterError> {
+    const owners = new Set<etcd.Shard>();
+    for (const range of touchedKeys(request)) {
+      for (const { shard } of this.piecesOf(range)) owners.add(shard);
+    }
+    const [owner] = owners;
+    if (owners.size > 1) {
+      const names = [...owners].map(({ name }) => name).join(", ");
+      return refused(new ClusterError("SHARDS_SPANNED", `${names}; send one request to each`));
+    }
+    if (owner === undefined || owner.id === this.#state.self) return ok(undefined);
+    return this.#byId.has(this.#state.self) ? ok(owner) : refused(new ClusterError("SHARD_UNLISTED"));
+  }
+
+  /** Revisions of these keys up to this one may be those of another shard. */
+  floorOf({ from, to }: KeyRange): number {
+    const { moving } = this;
+    const arrived = moving?.isServing === true ? [moving] : [];
+    return [
+      ...this.#state.floors,
+      ...arrived.map(({ prefix, revisionFloor: revision }) => ({ prefix, revision })),
+    ].reduce((floor, { prefix, revision }) => {
+      const range = rangeOfPrefix(latin1FromBytes(prefix));
+      return range.from < to && from < range.to ? Math.max(floor, revision) : floor;
+    }, 0);
+  }
+
+  /** Refuses a read at a revision from before its keys came here, and a change of copied users. */
+  check(request: Request): ClusterError | undefined {
+    const { range, txn } = request;
+    for (const read of [range, ...[...operationsOf(txn)].map((one) => one.requestRange)]) {
+      if (read === undefined || read.revision <= 0n) continue;
+      const isOld = [...touchedKeys({ range: read })].some((one) => read.revision <= this.floorOf(one));
+      if (isOld) return new ClusterError("REVISION_COMPACTED");
+    }
+    if (this.isRoot || userChanges.every((name) => request[name] === undefined)) return undefined;
+    const [root] = this.#state.map.shards;
+    return new ClusterError("SHARD_NOT_ROOT", `send this request to ${describeShard(root)}`);
+  }
+
+  #resolved({ shard }: Segment): string {
+    if (shard !== inMotion) return shard;
+    const { moving } = this;
+    return moving?.isServing === false ? moving.placement.home.id : this.#state.self;
+  }
+
+  #indexOf(key: string): number {
+    let [low, high] = [0, this.#segments.length - 1];
+    while (low < high) {
+      const middle = (low + high + 1) >> 1;
+      if ((this.#segments[middle]?.from ?? "") <= key) low = middle;
+      else high = middle - 1;
+    }
+    return low;
+  }
+}
+
+/** `owners` has the empty prefix too. */
+function segmentsOf(owners: ReadonlyMap<string, string>): readonly Segment[] {
+  const prefixes = [...owners.keys()];
+  const ends = prefixes.map((prefix) => rangeOfPrefix(prefix).to).filter((to) => to !== endless);
+  return [...new Set([...prefixes, ...ends])].toSorted().map((from) => {
+    let prefix = from;
+    while (!owners.has(prefix)) prefix = prefix.slice(0, -1);
+    return { from, prefix, shard: owners.get(prefix) ?? "" };
+  });
+}
+
+/** The id of the shard that the map gives a key to. */
+export function assignedTo({ shards, assignments }: etcd.ShardMap, key: string): string {
+  const found = assignments.findLast(({ prefix }) => key.startsWith(latin1FromBytes(prefix)));
+  return found?.shard ?? shards[0]?.id ?? "";
+}
+
+export function describeShard(shard: etcd.Shard | undefined): string {
+  const { name = "", endpoints = [] } = shard ?? {};
+  return endpoints.length === 0 ? name : `${name} (${endpoints.join(",")})`;
+}

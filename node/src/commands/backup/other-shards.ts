@@ -1,0 +1,22 @@
+/** A backup holds one shard. These are the others. */
+import { etcd } from "@pyralog/chain/codec";
+import { GrpcError, type GrpcClient } from "@pyralog/grpc";
+
+const mapMethod = {
+  path: "/pyralog.cluster.v1.Shards/Map",
+  request: etcd.shardMapRequestWire,
+  response: etcd.shardsResponseWire,
+};
+const unimplemented = 12;
+
+export function otherShardsIn({ map, self }: Pick<etcd.ShardsResponse, "map" | "self">): string[] {
+  return map.shards.filter(({ id }) => id !== self).map(({ name }) => name);
+}
+
+/** A node of an earlier version has none. */
+export function askOtherShards(client: GrpcClient): Promise<readonly string[]> {
+  return client.call(mapMethod, {}).then(otherShardsIn, (error: unknown) => {
+    if (error instanceof GrpcError && error.status === unimplemented) return [];
+    throw error;
+  });
+}

@@ -1,0 +1,116 @@
+/** What every shard does for the root: takes its map and users, reports, and pulls a prefix in. */
+import { latin1FromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { shardCommandWire, type ShardCommand, type Shards } from "#cluster/replicas";
+import type { Administration } from "../administration.ts";
+import { linkLimits } from "../limits.ts";
+import { hasCode, isExpected, type Parts } from "../parts.ts";
+import type { Report, Sync } from "./messages.ts";
+
+const sampleBatchBytes = 256 * 1024;
+
+export class LocalShard {
+  readonly #parts: Parts;
+  readonly #admin: Administration;
+  #isPulling = false;
+
+  constructor(parts: Parts, admin: Administration) {
+    this.#parts = parts;
+    this.#admin = admin;
+  }
+
+  get shards(): Shards {
+    return this.#parts.replicas.routes.shards;
+  }
+
+  get endpoints(): readonly string[] {
+    const members = this.#parts.member.members?.() ?? [];
+    return members.filter(({ isLearner }) => !isLearner).flatMap(({ clientUrls }) => clientUrls);
+  }
+
+  /** @throws ClusterError */
+  async command(fields: Partial<ShardCommand>): Promise<void> {
+    const { self } = await this.#parts.given.network;
+    await this.#parts.command({ shard: { ...shardCommandWire.empty(), self: self.id, ...fields } });
+  }
+
+  /** The caller has passed a read barrier. @throws ClusterError */
+  async sync({ version, map, users }: Sync): Promise<Report> {
+    const before = this.shards.state;
+    const isNew =
+      (map !== undefined && map.version > before.map.version) ||
+      (users !== undefined && users.digest !== before.usersDigest);
+    if (isNew) await this.command({ map, users, isCopy: true });
+    const { moving, state } = this.shards;
+    return {
+      version: state.map.version,
+      usersDigest: state.usersDigest,
+      endpoints: this.endpoints,
+      move: state.map.move?.number ?? 0,
+      hasReplica: moving !== undefined,
+      isServing: moving?.isServing === true,
+      failure: state.failure,
+      newer: state.map.version > version ? state.map : undefined,
+    };
+  }
+
+  /** Counts writes by watching all keys for `sampleMs`. */
+  async measure(sampleMs: number): Promise<etcd.ShardLoad> {
+    const parts = this.#parts;
+    const written = new Map<string, number>();
+    const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
+    const request = { ...etcd.watchCreateRequestWire.empty(), ...everything };
+    const watcher = parts.member.machine.watch(request, () => undefined);
+    try {
+      const endMs = parts.monotonicMs + Math.min(sampleMs, linkLimits.sampleMsMax);
+      while (parts.monotonicMs < endMs) {
+        const batch = watcher.take(sampleBatchBytes);
+        for (const { kv } of batch?.kind === "events" ? batch.events : []) {
+          const key = kv === undefined ? "" : latin1FromBytes(kv.key);
+          written.set(key, (written.get(key) ?? 0) + 1);
+        }
+        await (batch === undefined ? parts.sleep(linkLimits.retryMs) : parts.given.timers.pause());
+      }
+    } finally {
+      watcher.cancel();
+    }
+    const prefixes = await parts.inSlices(parts.replicas.measure(written));
+    return { shard: this.shards.state.self, isReachable: true, prefixes };
+  }
+
+  /** On the leader: promotes this shard if the map moves a prefix here. */
+  lead(): void {
+    const move = this.#wanted;
+    if (move === undefined || this.#isPulling) return;
+    this.#isPulling = true;
+    this.#parts.spawn(this.#pull(move).finally(() => (this.#isPulling = false)));
+  }
+
+  get #wanted(): etcd.ShardMove | undefined {
+    const { moving, state } = this.shards;
+    const { move } = state.map;
+    const isOpen = move?.to === state.self && move.failure === "" && state.failure === "";
+    const canAct = this.#parts.isLeader && !this.#parts.isClosed;
+    return isOpen && canAct && moving?.isServing === false ? move : undefined;
+  }
+
+  async #pull({ number, prefix }: etcd.ShardMove): Promise<void> {
+    const parts = this.#parts;
+    let failingSinceMs: number | undefined;
+    while (this.#wanted?.number === number) {
+      try {
+        await this.#admin.promote({ prefix, isForced: false, dropsOldCopy: true });
+      } catch (error) {
+        if (!isExpected(error)) throw error;
+        failingSinceMs ??= parts.monotonicMs;
+        const isLate = parts.monotonicMs - failingSinceMs > linkLimits.moveFailingMsMax;
+        if (isLate || hasCode(error, ["REPLICA_LEASE"])) {
+          const link = this.shards.moving?.links[0]?.detail ?? "";
+          const reason = isLate && link !== "" ? link : error.message;
+          return this.command({ failed: { number, reason } });
+        }
+        await parts.sleep(linkLimits.tickMs);
+      }
+    }
+  }
+}

@@ -1,0 +1,106 @@
+/** How the root changes the shard map. Pure: each function returns the next version. */
+import { compareBytes, latin1FromBytes } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+import { assignedTo, describePrefix, replicaLimits } from "#cluster/replicas";
+import type { Report } from "./messages.ts";
+
+type ShardMap = etcd.ShardMap;
+
+export const invalid = (detail: string): ClusterError => new ClusterError("SHARD_INVALID", detail);
+const shown = (prefix: Uint8Array): string => describePrefix({ key: latin1FromBytes(prefix) });
+
+export function changed(map: ShardMap, change: Partial<ShardMap>): ShardMap {
+  return { ...map, ...change, version: map.version + 1 };
+}
+
+/** @throws ClusterError */
+export function shardNamed({ shards }: ShardMap, text: string): etcd.Shard {
+  const shard = shards.find(({ id, name }) => id === text || name === text);
+  if (shard !== undefined) return shard;
+  const names = shards.map(({ name }) => name).join(", ");
+  throw invalid(`no shard is named "${text.slice(0, 80)}"; the shards are ${names}`);
+}
+
+/** @throws ClusterError */
+export function withShard(map: ShardMap, shard: etcd.Shard): ShardMap {
+  if (map.shards.some(({ name }) => name === shard.name)) {
+    throw invalid(`a shard is named ${shard.name} already; set another federation.name`);
+  }
+  const { shardsMax } = replicaLimits;
+  if (map.shards.length >= shardsMax) throw invalid(`a cluster has at most ${shardsMax} shards`);
+  return changed(map, { shards: [...map.shards, shard] });
+}
+
+/** @throws ClusterError */
+export function withoutShard(map: ShardMap, { id, name }: etcd.Shard): ShardMap {
+  if (id === map.shards[0]?.id) throw invalid(`${name} is the root, which cannot be removed`);
+  if (map.move?.from === id || map.move?.to === id) throw busy(map.move);
+  const owned = map.assignments.filter(({ shard }) => shard === id);
+  if (owned.length === 0) return changed(map, { shards: map.shards.filter((one) => one.id !== id) });
+  const prefixes = owned.slice(0, 5).map(({ prefix }) => shown(prefix));
+  throw invalid(`${name} still owns ${prefixes.join(", ")}; run shard move for each prefix first`);
+}
+
+/** Returns undefined if the shard owns the prefix already. @throws ClusterError */
+export function withMove(
+  map: ShardMap,
+  { prefix, to }: Pick<etcd.ShardMove, "prefix" | "to">,
+): ShardMap | undefined {
+  const { prefixBytesMax, shardPrefixesMax } = replicaLimits;
+  if (prefix.length === 0 || prefix.length > prefixBytesMax) {
+    throw invalid(`a prefix has 1 to ${prefixBytesMax} bytes`);
+  }
+  if (map.move !== undefined) throw busy(map.move);
+  const key = latin1FromBytes(prefix);
+  const from = assignedTo(map, key);
+  const inner = map.assignments.find(
+    (one) => one.prefix.length > prefix.length && latin1FromBytes(one.prefix).startsWith(key),
+  );
+  if (inner !== undefined) {
+    const [there, here] = [inner.shard, from].map((id) => shardNamed(map, id).name);
+    const part = shown(inner.prefix);
+    throw invalid(`${shown(prefix)} is split: ${part} is on ${there}; move that to ${here} first`);
+  }
+  if (from === to) return undefined;
+  const move = { number: map.version + 1, prefix, from, to, failure: "" };
+  if (assignmentsAfter(map, move).length > shardPrefixesMax) {
+    throw invalid(`a shard map has at most ${shardPrefixesMax} prefixes`);
+  }
+  return changed(map, { move, failure: "" });
+}
+
+/** What follows from the last reports of a move's two shards, if anything. */
+export function afterReports(
+  map: ShardMap,
+  heard: { readonly source?: Report | undefined; readonly target?: Report | undefined },
+): ShardMap | undefined {
+  const { move } = map;
+  if (move === undefined) return undefined;
+  const [source, target] = [heard.source, heard.target].map((report) =>
+    report?.move === move.number ? report : undefined,
+  );
+  if (target?.isServing === true) {
+    return changed(map, { assignments: assignmentsAfter(map, move), move: undefined });
+  }
+  if (move.failure !== "") {
+    // Without its replica the source can no longer release the prefix.
+    const isKept = source?.hasReplica === false;
+    return isKept ? changed(map, { move: undefined, failure: move.failure }) : undefined;
+  }
+  const failure = [source?.failure, target?.failure].find((one) => one !== undefined && one !== "");
+  return failure === undefined ? undefined : changed(map, { move: { ...move, failure } });
+}
+
+/** A prefix is listed only if it would otherwise belong to another shard. */
+function assignmentsAfter(map: ShardMap, { prefix, to }: etcd.ShardMove): ShardMap["assignments"] {
+  const assignments = map.assignments.filter((one) => compareBytes(one.prefix, prefix) !== 0);
+  if (assignedTo({ ...map, assignments }, latin1FromBytes(prefix)) === to) return assignments;
+  return [...assignments, { prefix, shard: to }].toSorted((one, other) =>
+    compareBytes(one.prefix, other.prefix),
+  );
+}
+
+function busy({ prefix }: etcd.ShardMove): ClusterError {
+  return new ClusterError("SHARD_BUSY", `${shown(prefix)} is moving; wait until it has arrived`);
+}

@@ -1,0 +1,49 @@
+/** What shards ask of each other, besides forwarded requests. */
+import {
+  bool,
+  bytes,
+  etcd,
+  message,
+  optional,
+  safeUint64,
+  string,
+  strings,
+  uint32,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+import { copiedUsersWire } from "#cluster/replicas";
+
+/** Each part is sent only if the shard is not known to have it. */
+const syncWire = message("pyralog.replication.ShardSync", {
+  version: safeUint64(1),
+  map: optional(2, etcd.shardMapWire),
+  users: optional(3, copiedUsersWire),
+});
+export type Sync = MessageValue<typeof syncWire>;
+
+export const reportWire = message("pyralog.replication.ShardReport", {
+  version: safeUint64(1),
+  usersDigest: string(2),
+  endpoints: strings(3),
+  /** The number of the move that the next three fields are about. */
+  move: safeUint64(4),
+  hasReplica: bool(5),
+  isServing: bool(6),
+  failure: string(7),
+  /** For a root that was restored with an older map. */
+  newer: optional(8, etcd.shardMapWire),
+});
+export type Report = MessageValue<typeof reportWire>;
+
+export const shardCallWire = message("pyralog.replication.ShardCall", {
+  /** From the root; answered with a `ShardReport`. */
+  sync: optional(1, syncWire),
+  /** From the root; answered with a `ShardLoad`. */
+  measure: optional(2, message("pyralog.replication.Measure", { sampleMs: uint32(1) })),
+  /** To the root; answered with an `AllocateIdsResponse`. */
+  allocateIds: optional(3, etcd.allocateIdsRequestWire),
+  /** To the root, for an administrator; answered with a `ShardsResponse`. */
+  action: string(4),
+  request: bytes(5),
+});
+export type ShardCall = MessageValue<typeof shardCallWire>;

@@ -1,0 +1,203 @@
+/** One member's part in sharding: what operators ask, and what other shards do. */
+import { emptyBytes, equalBytes, latin1FromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
+import { assignedTo } from "#cluster/replicas";
+import { LinkError, type ClusterNetwork } from "#ports";
+import type { Administration } from "../administration.ts";
+import type { Calls } from "../calls.ts";
+import { linkLimits } from "../limits.ts";
+import { hasCode, isExpected, type Parts } from "../parts.ts";
+import { LocalShard } from "./local-shard.ts";
+import { invalid, shardNamed, withMove, withoutShard, withShard } from "./map-changes.ts";
+import { reportWire, type ShardCall } from "./messages.ts";
+import { callShard, RootShard } from "./root-shard.ts";
+
+export type ShardAction = "list" | "add" | "move" | "remove";
+const actions: readonly ShardAction[] = ["list", "add", "move", "remove"];
+
+export class Sharding {
+  readonly #parts: Parts;
+  readonly #calls: Calls;
+  readonly #local: LocalShard;
+  readonly #root: RootShard;
+
+  constructor(given: { parts: Parts; calls: Calls; admin: Administration }) {
+    this.#parts = given.parts;
+    this.#calls = given.calls;
+    this.#local = new LocalShard(given.parts, given.admin);
+    this.#root = new RootShard({ ...given, local: this.#local });
+  }
+
+  /** This member's copy of the map. */
+  get described(): etcd.ShardsResponse {
+    const { map, self } = this.#local.shards.state;
+    return { header: undefined, map, self, loads: [] };
+  }
+
+  tick(): void {
+    const { shards } = this.#local;
+    if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
+    this.#local.lead();
+    if (shards.isRoot) this.#root.lead();
+  }
+
+  /** The caller has checked that an administrator asks. @throws ClusterError */
+  async join(root: string): Promise<void> {
+    const { self } = await this.#network();
+    const shard = await this.#resolve(root);
+    if (shard.id === self.id) throw invalid("this cluster is the root; name another one");
+    await this.#local.command({ join: shard });
+  }
+
+  /** Runs at the root, wherever an administrator asks. @throws ClusterError */
+  async administer(action: ShardAction, request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
+    const root = this.#otherRoot;
+    if (root !== undefined) {
+      const asked = { action, request: etcd.shardRequestWire.encode(request) };
+      const timeoutMs = action === "move" ? linkLimits.moveMsMax : 2 * linkLimits.adminMsMax;
+      const value = await callShard(this.#calls, { shard: root, timeoutMs, ...asked });
+      return { ...etcd.shardsResponseWire.decode(value), self: this.described.self };
+    }
+    if (action === "list") return this.#list(request.sampleMs);
+    if (action === "add") await this.#add(request.shard);
+    if (action === "move") await this.#move(request);
+    if (action === "remove") await this.#remove(request.shard);
+    // A shard that is down gets the map when it returns.
+    const syncs = this.described.map.shards.map((shard) => attempt(this.#root.sync(shard)));
+    await this.#parts.within(linkLimits.describeMsMax, Promise.all(syncs));
+    return this.described;
+  }
+
+  /** IDs have no node bits, so only the root issues them. Undefined on the root itself. */
+  allocateIds(allocateIds: etcd.AllocateIdsRequest): Promise<bigint> | undefined {
+    const shard = this.#otherRoot;
+    if (shard === undefined) return undefined;
+    const answer = callShard(this.#calls, { shard, allocateIds });
+    return answer.then((value) => etcd.allocateIdsResponseWire.decode(value).first);
+  }
+
+  /** Answers another shard, after a read barrier. @throws ClusterError */
+  async serve(peer: string, call: ShardCall): Promise<Uint8Array> {
+    const { sync, measure, allocateIds } = call;
+    const { shards } = this.#local;
+    if (peer === shards.state.map.shards[0]?.id) {
+      if (sync !== undefined) return reportWire.encode(await this.#local.sync(sync));
+      return etcd.shardLoadWire.encode(await this.#local.measure(measure?.sampleMs ?? 0));
+    }
+    if (!shards.isRoot || shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
+    const first = allocateIds && (await this.#parts.member.allocateIds?.(allocateIds));
+    if (allocateIds !== undefined && first !== undefined) {
+      return etcd.allocateIdsResponseWire.encode({ first, count: allocateIds.count });
+    }
+    const action = actions.find((one) => one === call.action);
+    if (action === undefined) throw new ClusterError("REPLICA_PEER_INVALID");
+    const request = etcd.shardRequestWire.decode(call.request);
+    return etcd.shardsResponseWire.encode(await this.administer(action, request));
+  }
+
+  get #otherRoot(): etcd.Shard | undefined {
+    const { shards } = this.#local;
+    return shards.isRoot ? undefined : shards.state.map.shards[0];
+  }
+
+  /** An unsharded cluster is the root of a map without other shards. */
+  async #map(): Promise<etcd.ShardMap> {
+    const { id, name } = (await this.#network()).self;
+    const { map } = this.described;
+    const alone = [{ id, name, endpoints: this.#local.endpoints }];
+    return map.shards.length > 0 ? map : { ...map, shards: alone };
+  }
+
+  async #list(sampleMs: number): Promise<etcd.ShardsResponse> {
+    const map = await this.#map();
+    const loads = map.shards.map(async (shard, index): Promise<etcd.ShardLoad> => {
+      if (index === 0) return { ...(await this.#local.measure(sampleMs)), shard: shard.id };
+      const asked = { shard, measure: { sampleMs }, timeoutMs: linkLimits.adminMsMax };
+      const value = await attempt(callShard(this.#calls, asked));
+      return { ...etcd.shardLoadWire.decode(value ?? emptyBytes), shard: shard.id };
+    });
+    return { ...this.described, map, loads: await Promise.all(loads) };
+  }
+
+  async #add(text: string): Promise<void> {
+    const shard = await this.#resolve(text);
+    if ((await this.#map()).shards.some(({ id }) => id === shard.id)) return;
+    const sync = { version: 0, map: undefined, users: undefined };
+    const value = await callShard(this.#calls, { shard, sync }).catch((error: unknown) => {
+      if (!hasCode(error, ["SHARD_UNLISTED"])) throw error;
+      throw invalid(`${shard.name} has not joined this root; give shard add its data endpoint`);
+    });
+    const { endpoints } = reportWire.decode(value);
+    await this.#change((map) => withShard(map, { ...shard, endpoints }));
+  }
+
+  async #remove(text: string): Promise<void> {
+    const shard = shardNamed(await this.#map(), text);
+    await this.#change((map) => withoutShard(map, shardNamed(map, shard.id)));
+    await attempt(this.#root.sync(shard));
+  }
+
+  async #move({ prefix, shard }: etcd.ShardRequest): Promise<void> {
+    const parts = this.#parts;
+    const { id: to } = shardNamed(await this.#map(), shard);
+    const isOurs = ({ move }: etcd.ShardMap): boolean =>
+      move?.to === to && equalBytes(move.prefix, prefix);
+    await this.#change(async (map) => {
+      const next = isOurs(map) ? undefined : withMove(map, { prefix, to: shardNamed(map, to).id });
+      if (next?.move === undefined) return undefined;
+      // Both must be done with any earlier move, whose promotion could otherwise act on this one.
+      await Promise.all([next.move.from, to].map((id) => this.#root.sync(shardNamed(map, id), map)));
+      return next;
+    });
+    while (isOurs(this.described.map)) {
+      if (parts.isClosed) throw new ClusterError("STOPPED");
+      await parts.sleep(linkLimits.retryMs);
+    }
+    const map = await this.#map();
+    if (assignedTo(map, latin1FromBytes(prefix)) === to) return;
+    throw new ClusterError("SHARD_MOVE_FAILED", map.failure.replace("etcdserver: replica: ", ""));
+  }
+
+  /** Starts again if the map has changed meanwhile. */
+  async #change(
+    next: (map: etcd.ShardMap) => Promise<etcd.ShardMap | undefined> | etcd.ShardMap,
+  ): Promise<void> {
+    for (;;) {
+      const before = await this.#map();
+      const map = await next(before);
+      try {
+        if (map !== undefined) await this.#local.command({ map });
+        return;
+      } catch (error) {
+        const isOvertaken = this.described.map.version > before.version;
+        if (!isOvertaken || !hasCode(error, ["SHARD_BUSY"])) throw error;
+      }
+    }
+  }
+
+  async #resolve(text: string): Promise<etcd.Shard> {
+    try {
+      const { id, name } = await (await this.#network()).resolve(text);
+      return { id, name, endpoints: [] };
+    } catch (error) {
+      throw error instanceof LinkError ? invalid(error.message) : error;
+    }
+  }
+
+  async #network(): Promise<ClusterNetwork> {
+    const { remoteRefusal, network: opening } = this.#parts.given;
+    if (remoteRefusal !== undefined) throw new ClusterError("ENGINE_UNSUPPORTED", "shards");
+    const network = await this.#parts.within(linkLimits.forwardMsMax, opening);
+    if (network === undefined) throw new ClusterError("REPLICATION_OFF");
+    return network;
+  }
+}
+
+/** Undefined after a refusal or the failure of a link. */
+function attempt<Value>(work: Promise<Value>): Promise<Value | undefined> {
+  return work.catch((error: unknown) => {
+    if (!isExpected(error)) throw error;
+    return undefined;
+  });
+}

@@ -1,0 +1,72 @@
+/**
+ * Sends each key's requests to the shard that owns it. Any node forwards, so an old map or an
+ * unreachable shard costs a hop and never a wrong answer.
+ */
+import { equalBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { NearestNode } from "./nearest-node.ts";
+import { shardMethods } from "./shard-methods.ts";
+
+type Options = ConstructorParameters<typeof NearestNode>[0];
+
+/** A call looks for a newer map in the background after so long. */
+const refreshMs = 1_000;
+
+export class ShardRouter {
+  readonly #entry: NearestNode;
+  readonly #options: Options;
+  /** Connected shards, by their endpoints. */
+  readonly #direct = new Map<string, NearestNode>();
+  readonly #connecting = new Set<NearestNode>();
+  #known = etcd.shardsResponseWire.empty();
+  #refreshedMs = 0;
+  #isClosed = false;
+
+  constructor(entry: NearestNode, options: Options) {
+    this.#entry = entry;
+    this.#options = options;
+  }
+
+  /** Keeps the old map if the node gives none, as etcd and earlier versions do. */
+  async refresh(): Promise<void> {
+    this.#refreshedMs = Number.POSITIVE_INFINITY;
+    const asked = this.#entry.call(shardMethods.map, { request: {}, repeatable: true });
+    const known = await asked.catch(() => undefined);
+    if (known !== undefined && known.map.version >= this.#known.map.version) this.#known = known;
+    const owners = new Set(this.#known.map.assignments.map(({ shard }) => shard));
+    const others = this.#known.map.shards.filter(
+      ({ id }, index) => id !== this.#known.self && (index === 0 || owners.has(id)),
+    );
+    await Promise.all(others.map(({ endpoints }) => this.#connect(endpoints)));
+    this.#refreshedMs = performance.now();
+  }
+
+  nodeFor(key: Uint8Array): NearestNode {
+    if (performance.now() - this.#refreshedMs > refreshMs) void this.refresh();
+    const { shards, assignments } = this.#known.map;
+    const found = assignments.findLast(({ prefix }) =>
+      equalBytes(prefix, key.subarray(0, prefix.length)),
+    );
+    const owner = found === undefined ? shards[0] : shards.find(({ id }) => id === found.shard);
+    const direct = owner && this.#direct.get(owner.endpoints.join());
+    return direct?.address === undefined ? this.#entry : direct;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const node of [this.#entry, ...this.#direct.values(), ...this.#connecting]) node.close();
+  }
+
+  /** A client that uses TLS never sends its password without. */
+  async #connect(urls: readonly string[]): Promise<void> {
+    const isSecure = this.#options.endpoints.some((url) => url.startsWith("https://"));
+    const endpoints = urls.filter((url) => !isSecure || url.startsWith("https://"));
+    const known = this.#direct.get(urls.join());
+    if (this.#isClosed || endpoints.length === 0 || known?.address !== undefined) return;
+    const node = known ?? new NearestNode({ ...this.#options, endpoints });
+    this.#connecting.add(node);
+    await node.connect().catch(() => undefined);
+    this.#connecting.delete(node);
+    this.#direct.set(urls.join(), node);
+  }
+}

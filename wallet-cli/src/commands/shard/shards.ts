@@ -1,0 +1,129 @@
+/** `pyralog shard add | list | move | remove | balance`. Any shard passes them to the root. */
+import { etcd } from "@pyralog/chain/codec";
+import { enrolShard, shardMethods, type DataNode } from "#client";
+import { plain, tableFromRows } from "#render";
+import type { Context } from "../context.ts";
+import { accessOf, isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
+import { shown } from "../data/records.ts";
+import { localEndpoints } from "../local-network.ts";
+import { prefixFrom } from "../replica/request.ts";
+import { planBalance, sum } from "./plan-balance.ts";
+
+type Named = DataPlace & { readonly shard: string };
+
+const blank = etcd.shardRequestWire.empty();
+const [sampleMs, progressEveryMs] = [2_000, 5_000];
+
+export async function listShards(context: Context, place: DataPlace): Promise<void> {
+  const work = (node: DataNode) => node.call(shardMethods.list, blank);
+  const { map, loads } = await onNode(context, { place, work });
+  const shards = shardsJson(map).map((shard) => {
+    const { isReachable = false, prefixes = [] } = loads.find((one) => one.shard === shard.id) ?? {};
+    const total = (name: "keys" | "bytes") => (isReachable ? sum(prefixes.map((one) => one[name])) : null);
+    return { ...shard, reachable: isReachable, keys: total("keys"), bytes: total("bytes") };
+  });
+  const rows = shards.map(({ name, root, prefixes, keys, bytes, endpoints }) =>
+    [
+      name,
+      [...prefixes, ...(root ? ["(root: all other keys)"] : [])].join(" ") || "-",
+      String(keys ?? "unreachable"),
+      String(bytes ?? "-"),
+      endpoints.join(","),
+    ].map((cell) => plain(cell)),
+  );
+  const move = map.move === undefined ? null : moveJson(map, map.move);
+  context.output.answer({
+    json: { version: map.version, shards, move },
+    text: [
+      tableFromRows(["shard", "prefixes", "keys", "bytes", "endpoints"], rows),
+      ...(move === null ? [] : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
+    ].join("\n"),
+  });
+}
+
+export async function addShard(context: Context, asked: Named): Promise<void> {
+  if (isDryRun(context, `make ${asked.shard} a shard`)) return;
+  const endpoint = localEndpoints(context.home).get(asked.shard) ?? asked.shard;
+  const place = { ...asked, password: (await accessOf(context, asked)).user?.password };
+  const work = (node: DataNode): Promise<etcd.ShardsResponse> => {
+    if (!endpoint.includes(":")) return node.call(shardMethods.add, { ...blank, shard: endpoint });
+    const as = (user: string | undefined) =>
+      onNode(context, { place: { ...place, endpoint, user }, work: (added) => enrolShard(node, added) });
+    // A new cluster has no users, even if the root has.
+    return as(place.user).catch((error: unknown) => {
+      if (!String(error).includes("authentication is not enabled")) throw error;
+      return as(undefined);
+    });
+  };
+  const { map } = await onNode(context, { place, work });
+  answer(context, { map, text: "Added. Give it keys with `pyralog shard move` or `shard balance`." });
+}
+
+export async function removeShard(context: Context, asked: Named): Promise<void> {
+  const { shard } = asked;
+  if (isDryRun(context, `remove the shard ${shard}`)) return;
+  const work = (node: DataNode) => node.call(shardMethods.remove, { ...blank, shard });
+  const { map } = await onNode(context, { place: asked, work });
+  answer(context, { map, text: `${shard} is no longer a shard. You can stop its nodes.` });
+}
+
+export async function moveShard(context: Context, asked: Named & { readonly prefix: string }): Promise<void> {
+  const { shard } = asked;
+  const prefix = prefixFrom(asked.prefix);
+  if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
+  const work = (node: DataNode) => moveWithProgress(context, { node, prefix, shard });
+  const { map } = await onNode(context, { place: asked, work });
+  answer(context, { map, text: `${asked.prefix} is on ${shard}.` });
+}
+
+export async function balanceShards(context: Context, place: DataPlace): Promise<void> {
+  const signed = { ...place, password: (await accessOf(context, place)).user?.password };
+  const measure = (node: DataNode) => node.call(shardMethods.list, { ...blank, sampleMs });
+  const { map, loads } = await onNode(context, { place: signed, work: measure });
+  const planned = planBalance(loads);
+  const moves = planned.map(({ load, ...shards }) => ({
+    ...moveJson(map, { prefix: load.prefix, ...shards }),
+    bytes: load.bytes,
+    writesPerSecond: (1000 * load.writes) / sampleMs,
+  }));
+  const rows = moves.map((move) => Object.values(move).map((cell) => plain(String(cell))));
+  const table = tableFromRows(["prefix", "from", "to", "bytes", "writes/s"], rows);
+  if (moves.length === 0 || context.options.dryRun === true) {
+    const text = moves.length === 0 ? "No move would improve the balance." : table;
+    return context.output.answer({ json: { moves, applied: false }, text });
+  }
+  context.output.say(table);
+  await context.prompter.confirm("Make these moves? Watches on the prefixes will end.");
+  const work = async (node: DataNode): Promise<void> => {
+    for (const { load, to: shard } of planned) {
+      await moveWithProgress(context, { node, prefix: load.prefix, shard });
+    }
+  };
+  await onNode(context, { place: signed, work });
+  context.output.answer({ json: { moves, applied: true }, text: `Moves made: ${moves.length}.` });
+}
+
+function moveWithProgress(
+  context: Context,
+  { node, ...move }: Pick<etcd.ShardRequest, "prefix" | "shard"> & { readonly node: DataNode },
+): Promise<etcd.ShardsResponse> {
+  const text = plain(`Moving ${shown(move.prefix)}; the move goes on if you interrupt this.`);
+  const timer = setInterval(() => context.output.say(text), progressEveryMs);
+  return node.call(shardMethods.move, { ...blank, ...move }).finally(() => clearInterval(timer));
+}
+
+function answer(context: Context, { map, text }: { map: etcd.ShardMap; text: string }): void {
+  context.output.answer({ json: { version: map.version, shards: shardsJson(map) }, text: plain(text) });
+}
+
+function shardsJson({ shards, assignments }: etcd.ShardMap) {
+  return shards.map(({ id, name, endpoints }, index) => {
+    const prefixes = assignments.filter(({ shard }) => shard === id).map((one) => shown(one.prefix));
+    return { name, id, root: index === 0, prefixes, endpoints };
+  });
+}
+
+function moveJson({ shards }: etcd.ShardMap, move: Pick<etcd.ShardMove, "prefix" | "from" | "to">) {
+  const nameOf = (id: string): string => shards.find((shard) => shard.id === id)?.name ?? id;
+  return { prefix: shown(move.prefix), from: nameOf(move.from), to: nameOf(move.to) };
+}
