@@ -26,6 +26,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["rollup", () => import("./rollup.ts")],
   ["proofs", () => import("./proofs.ts")],
   ["sql", () => import("./sql.ts")],
+  ["shards", () => import("./shards.ts")],
   ["actors", () => import("./actors.ts")],
   ["replication", () => import("./replication.ts")],
   ["contracts", () => import("./contracts.ts")],

@@ -12,6 +12,7 @@ import {
   defineData,
   defineGov,
   defineReplica,
+  defineShard,
   definePrivate,
   defineProof,
   defineProver,
@@ -83,6 +84,7 @@ defineContract(program.command("contract").description("Solidity contracts"));
 defineData(program.command("data").description("the records of a cluster"));
 defineSql(program.command("sql").description("query the records of a cluster with SQL"));
 defineReplica(program.command("replica").description("replication between clusters"));
+defineShard(program.command("shard").description("spread prefixes over several clusters"));
 defineActors(program.command("actors").description("durable objects with mailboxes and timers"));
 defineStorage(
   program.command("storage").description("backups that are paid while they are proved"),

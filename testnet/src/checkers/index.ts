@@ -26,6 +26,7 @@ export {
 } from "./linearizability.ts";
 export { Punishment, type HeldStake, type Misbehavior } from "./punishment.ts";
 export { Quiescence, type Pieces } from "./quiescence.ts";
+export { RegisterHistory } from "./register-history.ts";
 export { Supply, type CountedCoins } from "./supply.ts";
 export { Validity, type DecidedBlock } from "./validity.ts";
 export { Violation, violation, type Invariant } from "./violation.ts";

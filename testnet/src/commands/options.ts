@@ -22,6 +22,7 @@ export interface StartFlags {
   readonly dataEngine?: string;
   readonly clusters?: string;
   readonly nodes?: string;
+  readonly shards?: string;
   readonly home: string;
   readonly reset?: boolean;
   readonly json?: boolean;
@@ -36,6 +37,7 @@ export interface StartOptions {
   readonly dataEngine?: DataEngine;
   readonly clusters: number | undefined;
   readonly nodes: number | undefined;
+  readonly shards?: number;
   readonly home: string;
   readonly reset: boolean;
   readonly json: boolean;
@@ -61,6 +63,7 @@ export function startOptionsFrom(flags: StartFlags): StartOptions {
         ? undefined
         : wholeFrom(clusters, { name: "--clusters", min: 1, max: clustersMax }),
     nodes: nodes === undefined ? undefined : nodesFrom(nodes),
+    ...(flags.shards === undefined ? {} : { shards: shardsFrom(flags.shards, flags) }),
     home: flags.home,
     reset: flags.reset === true,
     json: flags.json === true,
@@ -92,6 +95,16 @@ function wholeFrom(
     code: "OPTION_INVALID",
     message: `${name} ${text} cannot be; write a whole number from ${min} to ${max}`,
   });
+}
+
+function shardsFrom(text: string, { mode, dataEngine }: StartFlags): number {
+  const shards = wholeFrom(text, { name: "--shards", min: 1, max: clustersMax });
+  if (shards === 1 || (mode !== "single" && dataEngine !== "etcd")) return shards;
+  const message =
+    mode === "single"
+      ? "--shards needs links between clusters; use --mode federated --clusters 1"
+      : "--shards needs the embedded data engine; leave --data-engine out";
+  throw new NetworkError({ code: "OPTION_INVALID", message });
 }
 
 function nodesFrom(text: string): number {

@@ -32,7 +32,7 @@ export function nodesIn(network: NetworkFile): readonly NetworkNode[] {
 
 /** @throws NetworkError `NODE_UNKNOWN` with the names that there are. */
 export function nodeIn(network: NetworkFile, name: string): NetworkNode {
-  const nodes = nodesIn(network);
+  const nodes = [...nodesIn(network), ...(network.shards ?? []).flatMap((shard) => shard.nodes)];
   const node = nodes.find((known) => known.name === name);
   if (node !== undefined) return node;
   throw new NetworkError({

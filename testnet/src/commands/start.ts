@@ -41,6 +41,7 @@ export function startCommand(home: () => string): Command {
     .option("--mode <mode>", "single, federated (both without a chain) or network (default)")
     .option("--clusters <n>", "validators, one cluster each, 1 to 16 (default: 4)")
     .option("--nodes <n>", "machines per cluster: 1, 3 or 5 (default: 1)")
+    .option("--shards <n>", "shards of the first cluster, itself included, 1 to 16 (default: 1)")
     .option("--chain-engine <engine>", "embedded (default), or cometbft from the PATH")
     .option("--consensus <name>", `${engineNames.join(", ")} (default: tendermint)`)
     .option("--consensus-param <name=value...>", "parameters of the consensus engine")
@@ -103,7 +104,15 @@ function sayUpgrade({ name, height }: Session["upgrades"][number]): void {
 
 async function announce(session: Session, options: StartOptions): Promise<void> {
   const network = session.network();
-  if (options.json) return event(hasChain(network) ? readyEvent(session) : dataReadyEvent(network));
+  const { shards } = network;
+  if (options.json) {
+    return event({
+      ...(hasChain(network) ? readyEvent(session) : dataReadyEvent(network)),
+      shards,
+    });
+  }
+  const listed = shards?.map(({ name, nodes }) => `${name} ${nodes[0]?.etcd}`).join(", ");
+  if (listed !== undefined) say(`Shards of c0: ${listed}. See \`npx pyralog shard list\`.`);
   if (!hasChain(network))
     return void process.stdout.write(`${dataScreenFrom(network, options.home)}\n`);
   const [views, balances] = await Promise.all([

@@ -10,7 +10,9 @@ const waitMs = 3000;
 const pollMs = 50;
 
 export async function clearLeftovers(network: NetworkFile): Promise<void> {
-  const nodes = network.clusters.flatMap((cluster) => cluster.nodes);
+  const nodes = [...network.clusters, ...(network.shards ?? [])].flatMap(
+    (cluster) => cluster.nodes,
+  );
   const end = performance.now() + waitMs;
   while (nodes.some(isAlive) && performance.now() < end) await sleep(pollMs);
   for (const node of nodes) {

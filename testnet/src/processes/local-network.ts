@@ -40,6 +40,7 @@ import { chooseChainEngine, type ChainEngineName } from "./outside/cometbft.ts";
 import { planUpgrades } from "./plan-upgrade.ts";
 import { basePortDefault, placeOf, planNamed, planNodes } from "./plan.ts";
 import { planHomes, sequencerName, writeHomes, type PlannedHome } from "./planned-homes.ts";
+import { clearShards } from "./shards/local-shards.ts";
 
 export interface LocalNetwork extends LocalChain {
   readonly mode: Mode;
@@ -213,6 +214,7 @@ function addSequencer(home: string): void {
 /** Removes the nodes and the development keys; a person's own keys stay. */
 function clearNetwork(home: string): void {
   clearDevKeys(home);
+  clearShards(home);
   for (const name of nodesOfNetworkHome(home)) {
     rmSync(join(home, name), { recursive: true });
   }

@@ -57,6 +57,8 @@ export interface NetworkFile {
   /** How many machines each cluster was made with; one where an earlier version made it. */
   readonly nodesPerCluster?: number;
   readonly clusters: readonly NetworkCluster[];
+  /** The shards of c0 besides itself; absent if there are none. */
+  readonly shards?: readonly NetworkCluster[];
   readonly accounts: readonly NetworkAccount[];
 }
 

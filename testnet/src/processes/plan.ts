@@ -83,6 +83,11 @@ export function placeOf(name: string): { readonly cluster: number; readonly mach
   return { cluster, machine };
 }
 
+/** `s1n0`: a machine of a shard other than the root. */
+export function isShardNode({ name }: { readonly name: string }): boolean {
+  return /^s\d+n\d+$/.test(name);
+}
+
 function isFirst({ name }: NodePlan): boolean {
   return placeOf(name).machine === 0;
 }
@@ -103,7 +108,7 @@ export function planNode(options: {
   const dataPort = beside(dataPortDefault, dataOffset);
   return {
     name,
-    cluster: `c${placeOf(name).cluster}`,
+    cluster: name.replace(/n\d+$/, ""),
     home: join(home, name),
     p2pPort: base,
     rpcPort: base + rpcOffset,

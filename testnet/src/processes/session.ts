@@ -3,6 +3,7 @@
  * wallet's keys are written. It ends with `stop`, after which every port is free and all state is
  * where the next run looks for it.
  */
+import { join } from "node:path";
 import type { Upgrade } from "@pyralog/chain/execution";
 import { awaitHeights } from "./await-heights.ts";
 import { controlPath, isControlled, serveControl, type OrderFor } from "./control.ts";
@@ -39,10 +40,12 @@ import {
 } from "./plan.ts";
 import { findPorts, withFreePorts } from "./ports.ts";
 import { awaitServing } from "./serving-nodes.ts";
+import { describeShards, enrolShards, openShards } from "./shards/local-shards.ts";
 import { Supervisor, type NodeReport } from "./supervisor.ts";
 
 export interface SessionOptions extends NetworkOptions, Pick<NodeProcessOptions, "faucet"> {
   readonly basePort: number;
+  readonly shards?: number | undefined;
   /** By default the present one, or the embedded one. */
   readonly dataEngine?: DataEngine | undefined;
   /** How long the network may get no nearer to its first new block; two minutes unless given. */
@@ -65,6 +68,7 @@ export class Session {
   readonly #basePort: number;
   #accounts: readonly DevAccount[];
   #nodes: readonly NodeWithPeer[];
+  readonly #shards: readonly NodeWithPeer[];
   /** By node: where its data is, when it is not the node that serves it. */
   #outside: ReadonlyMap<string, OutsideEtcd | undefined> = new Map();
   #isAdding = false;
@@ -81,6 +85,7 @@ export class Session {
     readonly basePort: number;
     readonly portTaken: number | undefined;
     readonly plans: readonly NodePlan[];
+    readonly shards: readonly NodeWithPeer[];
   }) {
     const { options, network, basePort, plans } = parts;
     this.#accounts = network.accounts;
@@ -92,8 +97,9 @@ export class Session {
     this.#network = network;
     this.#basePort = basePort;
     this.#nodes = plans.map((plan) => ({ ...plan, peerId: network.peerIds.get(plan.name) ?? "" }));
+    this.#shards = parts.shards;
     this.#supervisor = new Supervisor({
-      nodes: this.#nodes,
+      nodes: [...this.#nodes, ...this.#shards],
       faucet: options.faucet,
       companionsOf,
       spawned: () => void this.#saveIfItCan(),
@@ -120,7 +126,9 @@ export class Session {
     const planned = planNamed({ home, names: [...network.peerIds.keys()], basePort });
     const plans = await Promise.all(planned.map(withFreePorts));
     if (dataEngine === "etcd") placeEtcd(plans);
-    const session = new Session({ options, network, basePort, portTaken: taken, plans });
+    const after = Math.max(...plans.map(({ p2pPort }) => p2pPort));
+    const shards = await openShards({ ...options, ...network, basePort: after });
+    const session = new Session({ options, network, basePort, portTaken: taken, plans, shards });
     try {
       session.#supervisor.startAll();
       session.#save();
@@ -138,7 +146,10 @@ export class Session {
 
   /** Resolves when every node answers, each has seen a new block, and the keys can be used. */
   async ready(): Promise<void> {
-    if (!hasChain(this.#network)) return this.#serving();
+    const [root] = this.#nodes;
+    if (this.#shards.length > 0 || !hasChain(this.#network)) await this.#serving();
+    if (root !== undefined && !this.#stopping) await enrolShards(this.#shards, root);
+    if (!hasChain(this.#network)) return;
     const [first] = await Promise.all([
       this.#heights(() => true),
       fillKeystore(this.#home, this.accounts),
@@ -159,6 +170,7 @@ export class Session {
       control: controlPath(this.#home),
       nodesPerCluster: this.#network.nodesPerCluster,
       clusters: this.#clusters(),
+      ...describeShards(this.#shards, this.reports()),
       accounts: this.accounts.map(({ name, address, hex }) => ({ name, address, hex })),
     };
   }
@@ -240,7 +252,8 @@ export class Session {
 
   async #serving(): Promise<void> {
     const isOver = (): boolean => this.#isOver();
-    const silent = await awaitServing(this.#nodes, { isOver, timeoutMs: this.#readyTimeoutMs });
+    const nodes = [...this.#nodes, ...this.#shards];
+    const silent = await awaitServing(nodes, { isOver, timeoutMs: this.#readyTimeoutMs });
     if (silent.length > 0) throw this.#notReady(`${silent.join(", ")} to have a leader`);
   }
 
@@ -270,7 +283,7 @@ export class Session {
   }
 
   #logOf(name: string): string {
-    return logPath(this.#nodes.find((node) => node.name === name)?.home ?? this.#home);
+    return logPath(this.#nodes.find((node) => node.name === name)?.home ?? join(this.#home, name));
   }
 
   async #carry(asked: OrderFor): Promise<string> {

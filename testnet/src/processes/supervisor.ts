@@ -9,7 +9,7 @@ import {
 } from "./node-process.ts";
 import { refuseLinkFaults } from "./outside/cometbft.ts";
 import { OutsideProgram, type Companion } from "./outside/outside-program.ts";
-import { settingsOf, type NodeWithPeer } from "./plan.ts";
+import { isShardNode, settingsOf, type NodeWithPeer } from "./plan.ts";
 
 export interface SupervisorOptions extends Pick<NodeProcessOptions, "faucet"> {
   readonly nodes: readonly NodeWithPeer[];
@@ -150,7 +150,9 @@ export class Supervisor {
 
   /** The ports in the files are those of the first start; these are the ones of this run. */
   #settingsOf(plan: NodeWithPeer): Readonly<Record<string, string>> {
-    return settingsOf(plan, this.#plans());
+    const all = this.#plans();
+    // Shards run no chain. They find the clusters, which then know them.
+    return settingsOf(plan, isShardNode(plan) ? all : all.filter((one) => !isShardNode(one)));
   }
 
   #plans(): readonly NodeWithPeer[] {

@@ -25,6 +25,7 @@ export {
 export {
   drawReplicationOptions,
   runReplicationSeed,
+  runShardsSeed,
   type FixedReplicationOptions,
 } from "./cluster/replication/index.ts";
 export { deeds } from "./churn.ts";

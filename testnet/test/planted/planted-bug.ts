@@ -41,6 +41,8 @@ export type Harness =
   | { readonly kind: "across"; readonly fixed: FixedAcrossOptions }
   /** Seeds of simulated clusters that replicate. */
   | { readonly kind: "replication"; readonly fixed: FixedReplicationOptions }
+  /** Seeds of three simulated shards, between which a prefix moves. */
+  | { readonly kind: "shards"; readonly fixed: { readonly members: number } }
   /** Seeds of a simulated cluster that is one of four validators. */
   | {
       readonly kind: "failover";

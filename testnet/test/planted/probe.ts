@@ -17,6 +17,7 @@ import {
   runFailoverSeed,
   runReplicationSeed,
   runSeed,
+  runShardsSeed,
   schedulesCount,
 } from "#simulator";
 import type { Finding, Harness, ProbeAnswer, ProbeJob } from "./planted-bug.ts";
@@ -53,6 +54,8 @@ async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"
       return foundIn(await runFailoverSeed({ seed, ...harness.fixed }));
     case "replication":
       return foundIn(await runReplicationSeed(drawReplicationOptions(seed, harness.fixed)));
+    case "shards":
+      return foundIn(await runShardsSeed({ seed, ...harness.fixed }));
     case "twins":
       return runTwins(harness, seed);
     case "test":

@@ -34,6 +34,16 @@ export const replicationBugs: readonly PlantedBug[] = [
     seedsMax: 20,
   },
   {
+    name: "moves a prefix without a fence",
+    mistake: "the old shard goes on serving a prefix that it has released",
+    edits: [
+      { file: `${replicas}/promotion.ts`, find: "  replica.isServing = false;\n", replace: "" },
+    ],
+    harness: { kind: "shards", fixed: { members: 1 } },
+    fires: ["LINEARIZABILITY"],
+    seedsMax: 20,
+  },
+  {
     name: "keeps its actor id after a restore",
     mistake: "a restored cluster is taken for the one that the backup was made of",
     edits: [

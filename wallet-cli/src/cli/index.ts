@@ -8,6 +8,7 @@ export { defineRollup } from "./rollup.ts";
 export { run, textOf } from "./run.ts";
 export { defineShield } from "./shield.ts";
 export { defineStake, defineValidator } from "./stake.ts";
+export { defineShard } from "./shard.ts";
 export { defineReplica } from "./replica.ts";
 export { definePrivate } from "./private.ts";
 export { defineStorage } from "./storage.ts";

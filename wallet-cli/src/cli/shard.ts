@@ -18,7 +18,11 @@ export function defineShard(group: Command): void {
     .option("--to <shard>", "the shard, in place of the argument")
     .action(
       run(({ commands, context, args: [prefix = "", shard = ""], own }) =>
-        commands.moveShard(context, { prefix, shard: givenIn(own["to"]) ?? shard, ...placeIn(own) }),
+        commands.moveShard(context, {
+          prefix,
+          shard: givenIn(own["to"]) ?? shard,
+          ...placeIn(own),
+        }),
       ),
     );
   atPlace(group.command("remove <shard>"))

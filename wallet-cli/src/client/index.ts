@@ -59,6 +59,8 @@ export { dataMethods } from "./data-methods.ts";
 export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";
 export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";
+export { enrolShard, shardMethods } from "./shard-methods.ts";
+export { ShardRouter } from "./shard-router.ts";
 export { NearestNode } from "./nearest-node.ts";
 export { discoveryMethods, replicaMethods } from "./replica-methods.ts";
 export { querySql } from "./query-sql.ts";

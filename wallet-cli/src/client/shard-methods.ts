@@ -9,14 +9,22 @@ const [changeMsMax, moveMsMax] = [90_000, 24 * 3_600_000];
 
 export const shardMethods = {
   map: { path: `${path}Map`, request: etcd.shardMapRequestWire, response },
-  join: { path: `${path}Join`, request: etcd.shardJoinRequestWire, response, answerMsMax: changeMsMax },
+  join: {
+    path: `${path}Join`,
+    request: etcd.shardJoinRequestWire,
+    response,
+    answerMsMax: changeMsMax,
+  },
   list: administered("List", changeMsMax),
   add: administered("Add", changeMsMax),
   remove: administered("Remove", changeMsMax),
   move: administered("Move", moveMsMax),
 };
 
-function administered(name: string, answerMsMax: number): Method<etcd.ShardRequest, etcd.ShardsResponse> {
+function administered(
+  name: string,
+  answerMsMax: number,
+): Method<etcd.ShardRequest, etcd.ShardsResponse> {
   return { path: path + name, request: etcd.shardRequestWire, response, answerMsMax };
 }
 

@@ -25,8 +25,8 @@ export function isLocalWithoutChain(home: string): boolean {
 
 /** The data port of each cluster's first node, by cluster name. Earlier versions had none. */
 export function localEndpoints(home: string): ReadonlyMap<string, string> {
-  const clusters = at(networkIn(home), ["clusters"]);
-  const pairs = (Array.isArray(clusters) ? clusters : []).flatMap((cluster) => {
+  const clusters = ["clusters", "shards"].flatMap((name) => at(networkIn(home), [name]) ?? []);
+  const pairs = clusters.flatMap((cluster) => {
     const [name, etcd] = [at(cluster, ["name"]), at(cluster, ["nodes", "0", "etcd"])];
     return typeof etcd === "string" ? [[String(name), etcd] as const] : [];
   });

@@ -1,7 +1,7 @@
 /** Records of a replicated database, read and written at the nearest healthy cluster. */
 import { bytesFromText, ChainError, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, NearestNode, replicaMethods } from "#client";
+import { dataMethods, NearestNode, replicaMethods, ShardRouter } from "#client";
 import { sqlAt, type SqlOptions, type SqlResult } from "./sql.ts";
 
 export interface DataOptions {
@@ -20,6 +20,8 @@ type Key = string | Uint8Array;
 export interface DataClient {
   /** The endpoint in use; undefined between a failure and the next call. */
   readonly endpoint: string | undefined;
+  /** The endpoint that serves the key now: in a sharded cluster, one of its shard. */
+  endpointOf(key: Key): string | undefined;
   /** The value as UTF-8 text; undefined if the key does not exist. */
   get(key: Key): Promise<string | undefined>;
   getBytes(key: Key): Promise<Uint8Array | undefined>;
@@ -39,15 +41,20 @@ const reconsiderMs = 30_000;
 export async function connectData(options: DataOptions): Promise<DataClient> {
   const { user, tls, timeoutMs = 5_000 } = options;
   const endpoints = endpointsIn(options);
-  const nearest = new NearestNode({ endpoints, user, tls, timeoutMs, reconsiderMs });
+  const access = { endpoints, user, tls, timeoutMs, reconsiderMs };
+  const nearest = new NearestNode(access);
   await nearest.connect();
+  const router = new ShardRouter(nearest, access);
+  await router.refresh();
   const getBytes = async (key: Key): Promise<Uint8Array | undefined> => {
     const request = { ...etcd.rangeRequestWire.empty(), key: bytesOf(key) };
-    return (await nearest.call(dataMethods.range, { request, repeatable: true })).kvs[0]?.value;
+    return (
+      await router.nodeFor(request.key).call(dataMethods.range, { request, repeatable: true })
+    ).kvs[0]?.value;
   };
   const changeSet = async (key: Key, change: Partial<etcd.ChangeSetRequest>): Promise<void> => {
     const request = { key: bytesOf(key), add: [], remove: [], ...change };
-    await nearest.call(replicaMethods.changeSet, { request, repeatable: true });
+    await router.nodeFor(request.key).call(replicaMethods.changeSet, { request, repeatable: true });
   };
   return {
     get endpoint() {
@@ -60,18 +67,20 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     },
     async put(key, value) {
       const request = { ...etcd.putRequestWire.empty(), key: bytesOf(key), value: bytesOf(value) };
-      await nearest.call(dataMethods.put, { request, repeatable: true });
+      await router.nodeFor(request.key).call(dataMethods.put, { request, repeatable: true });
     },
     async delete(key) {
       const request = { ...etcd.deleteRangeRequestWire.empty(), key: bytesOf(key) };
-      await nearest.call(dataMethods.deleteRange, { request, repeatable: true });
+      await router
+        .nodeFor(request.key)
+        .call(dataMethods.deleteRange, { request, repeatable: true });
     },
     async increment(key, delta = 1n) {
       if (typeof delta !== "bigint" || BigInt.asIntN(64, delta) !== delta) {
         throw invalid("a delta is a bigint of 64 bits, such as 5n");
       }
       const request = { key: bytesOf(key), delta };
-      const { value } = await nearest.call(replicaMethods.increment, {
+      const { value } = await router.nodeFor(request.key).call(replicaMethods.increment, {
         request,
         repeatable: false,
       });
@@ -80,7 +89,8 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     addToSet: async (key, add) => changeSet(key, { add: elementsIn(add) }),
     removeFromSet: async (key, remove) => changeSet(key, { remove: elementsIn(remove) }),
     sql: (query, at) => sqlAt(nearest, { ...at, query }),
-    close: () => nearest.close(),
+    endpointOf: (key) => router.nodeFor(bytesOf(key)).address,
+    close: () => router.close(),
   };
 }
 

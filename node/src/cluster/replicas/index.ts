@@ -41,6 +41,6 @@ export { Replicas, replicasRestoredNote } from "./replicas.ts";
 export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from "./requests.ts";
 export { hasSpareCopy } from "./promotion.ts";
 export type { Route } from "./routes.ts";
-export { assignedTo, describeShard, type Shards } from "./shards.ts";
+export { assignedTo, describeShard, isReservedForRoot, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";

@@ -3,7 +3,14 @@ import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { integerFrom } from "#cluster/crdt";
 import { ClusterError, SortedEntries, touchedKeys, type KeyRange } from "#cluster/mvcc";
-import { describePrefix, isActiveActive, isHome, linkOf, rangeOfPrefix, type Replica } from "./replica.ts";
+import {
+  describePrefix,
+  isActiveActive,
+  isHome,
+  linkOf,
+  rangeOfPrefix,
+  type Replica,
+} from "./replica.ts";
 import { putsOf, type Request } from "./requests.ts";
 import { describeShard, Shards } from "./shards.ts";
 
@@ -88,7 +95,7 @@ export class Routes {
     if (route.kind === "refused") return route.error;
     if (route.value.kind === "forward") {
       const { id, name } = route.value.home;
-      const home = describeShard(this.shards.get(id)) || name;
+      const home = describeShard(this.shards.get(id) ?? { id, name, endpoints: [] });
       return new ClusterError("REPLICA_NOT_HOME", `send this request to ${home}`);
     }
     const refusal = this.shards.isSharded ? this.shards.check(request) : undefined;
@@ -107,7 +114,9 @@ export class Routes {
     const { moving, state } = this.shards;
     const replica = this.get(prefix);
     if (replica !== undefined) {
-      return replica === moving ? new ClusterError("SHARD_BUSY", "the prefix is moving") : undefined;
+      return replica === moving
+        ? new ClusterError("SHARD_BUSY", "the prefix is moving")
+        : undefined;
     }
     const pieces = this.shards.piecesOf(rangeOfPrefix(latin1FromBytes(prefix)));
     const other = pieces.find(({ shard }) => shard.id !== state.self)?.shard;

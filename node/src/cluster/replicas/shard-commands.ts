@@ -20,7 +20,7 @@ const quotaBytes = 2 ** 50;
 
 /** @yields between batches of keys */
 export function* applyShardCommand(context: Context, command: ShardCommand): Work<Refusal> {
-  const { self, join, map, users, failed, isCopy } = command;
+  const { self, join, users, failed } = command;
   const { shards } = context.routes;
   const { state } = shards;
   if (join !== undefined) return joinRoot(context, { self, root: join });
@@ -31,6 +31,12 @@ export function* applyShardCommand(context: Context, command: ShardCommand): Wor
     context.users.replace(users.snapshot);
     save(context, { usersDigest: users.digest });
   }
+  return yield* takeMap(context, command);
+}
+
+function* takeMap(context: Context, { self, map, isCopy }: ShardCommand): Work<Refusal> {
+  const { shards } = context.routes;
+  const { state } = shards;
   if (map === undefined) return undefined;
   const isSameRoot = !shards.isSharded || state.map.shards[0]?.id === map.shards[0]?.id;
   if (!isSameRoot || (!isCopy && map.version !== state.map.version + 1)) {
@@ -66,11 +72,15 @@ function* adoptMap(context: Context, next: Pick<ShardState, "self" | "map">): Wo
   const isNew = move?.number !== shards.state.map.move?.number;
   const { moving } = shards;
   // The source decides a cancellation: once it has released the prefix, the move must go on.
-  const isKept = move?.failure !== "" && move?.from === next.self && moving?.isServing === true;
-  if (moving !== undefined && (isNew || isKept)) yield* endMove(context, moving);
+  if (moving !== undefined && (isNew || (isCancelledAt(next) && moving.isServing)))
+    yield* endMove(context, moving);
   save(context, { ...next, ...(isNew ? { failure: "" } : {}) });
   if (isNew && move?.failure === "") yield* beginMove(context, move);
   context.wakeWatches();
+}
+
+function isCancelledAt({ self, map: { move } }: Pick<ShardState, "self" | "map">): boolean {
+  return move !== undefined && move.failure !== "" && move.from === self;
 }
 
 function* beginMove(context: Context, { prefix, from, to }: etcd.ShardMove): Work<void> {

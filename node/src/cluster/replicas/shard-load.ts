@@ -5,6 +5,7 @@ import { endless } from "#cluster/mvcc";
 import { eachKey, type Context } from "./context.ts";
 import { replicaLimits } from "./limits.ts";
 import { rangeOfPrefix } from "./replica.ts";
+import { isReservedForRoot } from "./shards.ts";
 
 type Load = { -readonly [Name in keyof etcd.PrefixLoad]: etcd.PrefixLoad[Name] };
 
@@ -24,7 +25,7 @@ export function* measureShard(
     if (known !== undefined) return known;
     const range = rangeOfPrefix(prefix);
     const isWhole = shards.piecesOf(range).length <= 1 && routes.overlapping(range).length === 0;
-    const isMovable = prefix !== "" && isWhole;
+    const isMovable = !isReservedForRoot(prefix) && isWhole;
     const load = { prefix: bytesFromLatin1(prefix), keys: 0, bytes: 0, writes: 0, isMovable };
     loads.set(prefix, load);
     return load;

@@ -13,6 +13,7 @@ import {
   string,
   type MessageValue,
 } from "@pyralog/chain/codec";
+import { storagePrefix } from "@pyralog/chain/modules";
 import { ClusterError, endless, touchedKeys, type KeyRange } from "#cluster/mvcc";
 import { rangeOfPrefix, type Replica } from "./replica.ts";
 import { operationsOf, type Request } from "./requests.ts";
@@ -61,7 +62,7 @@ const userChanges = [
   "authRoleRevokePermission",
 ] as const;
 
-/** Stands for the shard of a moving prefix, which `#resolved` looks up. */
+/** Stands for the shard of a moving prefix, which `#shardAt` looks up. */
 const inMotion = "";
 
 export class Shards {
@@ -108,15 +109,15 @@ export class Shards {
   /** The range, cut wherever its shard changes. Empty in an unsharded cluster. */
   piecesOf({ from, to }: KeyRange): readonly ShardPiece[] {
     const pieces: ShardPiece[] = [];
+    let start = from;
     for (let at = this.#indexOf(from); ; at++) {
-      const segment = this.#segments[at];
-      const shard = segment && this.get(this.#resolved(segment));
-      if (segment === undefined || shard === undefined) return pieces;
+      const shard = this.#shardAt(at);
+      if (shard === undefined) return pieces;
       const next = this.#segments[at + 1]?.from ?? endless;
-      const joined = pieces.at(-1)?.shard === shard ? pieces.pop() : undefined;
-      const start = joined?.range.from ?? (segment.from > from ? segment.from : from);
-      pieces.push({ range: { from: start, to: next < to ? next : to }, shard });
-      if (next >= to) return pieces;
+      if (next >= to) return [...pieces, { range: { from: start, to }, shard }];
+      if (this.#shardAt(at + 1) === shard) continue;
+      pieces.push({ range: { from: start, to: next }, shard });
+      start = next;
     }
   }
 
@@ -137,7 +138,9 @@ export class Shards {
       return refused(new ClusterError("SHARDS_SPANNED", `${names}; send one request to each`));
     }
     if (owner === undefined || owner.id === this.#state.self) return ok(undefined);
-    return this.#byId.has(this.#state.self) ? ok(owner) : refused(new ClusterError("SHARD_UNLISTED"));
+    return this.#byId.has(this.#state.self)
+      ? ok(owner)
+      : refused(new ClusterError("SHARD_UNLISTED"));
   }
 
   /** Revisions of these keys up to this one may be those of another shard. */
@@ -158,7 +161,9 @@ export class Shards {
     const { range, txn } = request;
     for (const read of [range, ...[...operationsOf(txn)].map((one) => one.requestRange)]) {
       if (read === undefined || read.revision <= 0n) continue;
-      const isOld = [...touchedKeys({ range: read })].some((one) => read.revision <= this.floorOf(one));
+      const isOld = [...touchedKeys({ range: read })].some(
+        (one) => read.revision <= this.floorOf(one),
+      );
       if (isOld) return new ClusterError("REVISION_COMPACTED");
     }
     if (this.isRoot || userChanges.every((name) => request[name] === undefined)) return undefined;
@@ -166,10 +171,11 @@ export class Shards {
     return new ClusterError("SHARD_NOT_ROOT", `send this request to ${describeShard(root)}`);
   }
 
-  #resolved({ shard }: Segment): string {
-    if (shard !== inMotion) return shard;
+  #shardAt(index: number): etcd.Shard | undefined {
+    const id = this.#segments[index]?.shard;
+    if (id !== inMotion) return id === undefined ? undefined : this.get(id);
     const { moving } = this;
-    return moving?.isServing === false ? moving.placement.home.id : this.#state.self;
+    return this.get(moving?.isServing === false ? moving.placement.home.id : this.#state.self);
   }
 
   #indexOf(key: string): number {
@@ -198,6 +204,11 @@ function segmentsOf(owners: ReadonlyMap<string, string>): readonly Segment[] {
 export function assignedTo({ shards, assignments }: etcd.ShardMap, key: string): string {
   const found = assignments.findLast(({ prefix }) => key.startsWith(latin1FromBytes(prefix)));
   return found?.shard ?? shards[0]?.id ?? "";
+}
+
+/** The root's nodes answer the audits of storage deals from their own keys. */
+export function isReservedForRoot(prefix: string): boolean {
+  return storagePrefix.startsWith(prefix) || prefix.startsWith(storagePrefix);
 }
 
 export function describeShard(shard: etcd.Shard | undefined): string {

@@ -33,6 +33,8 @@ interface Run extends BackupOptions {
   /** A private directory beside the output. */
   readonly scratch: string;
   readonly pinned: PinnedFiles;
+  /** The names of the other shards, once the records are saved. */
+  readonly shardsLeftOut: string[];
 }
 
 const decisionMsMax = 3_000;
@@ -48,7 +50,9 @@ export async function backup(options: BackupOptions): Promise<string> {
     refuseUnderCometbft(config, `a backup cannot hold CometBFT's stores; ${instead}`);
   }
   const running = await layout.isRunning(home);
-  const run = { ...options, config, running, scratch: scratchFor(file), pinned: new PinnedFiles() };
+  const shardsLeftOut: string[] = [];
+  const scratch = scratchFor(file);
+  const run = { ...options, config, running, scratch, pinned: new PinnedFiles(), shardsLeftOut };
   try {
     const contents = await gather(run);
     layout.progress("writing the archive");
@@ -58,12 +62,15 @@ export async function backup(options: BackupOptions): Promise<string> {
     );
     fs.renameSync(unfinished, file);
     syncDirectory(dirname(file));
-    if (options.json === true) return JSON.stringify({ file, ...written, running, contents });
+    const sharded = shardsLeftOut.length === 0 ? undefined : { shardsLeftOut };
+    if (options.json === true)
+      return JSON.stringify({ file, ...written, running, contents, ...sharded });
     return [
       `${file}: ${contents.join(", ")}; ${written.bytes} bytes`,
       ...(config.cluster.engine === "etcd"
         ? ["The records are in your etcd: back it up too."]
         : []),
+      ...(sharded ? [`Shards left out: ${shardsLeftOut.join(", ")}. Back up a node of each.`] : []),
       "It holds the node's keys. Keep it secret, and away from this machine.",
     ].join("\n");
   } finally {
@@ -128,8 +135,11 @@ async function addRecords(run: Run): Promise<boolean> {
   layout.progress("saving the records");
   const file = join(scratch, layout.recordsName);
   const isServed = run.endpoint !== undefined || listen !== undefined;
-  if (run.running && isServed) await saveServedRecords(run, file);
-  else await saveStoredRecords({ home, scratch: join(scratch, "cluster") }, file);
+  const others =
+    run.running && isServed
+      ? await saveServedRecords(run, file)
+      : await saveStoredRecords({ home, scratch: join(scratch, "cluster") }, file);
+  run.shardsLeftOut.push(...others);
   await run.pinned.add(layout.recordsName, file);
   return true;
 }

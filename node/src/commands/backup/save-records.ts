@@ -8,6 +8,7 @@ import { CommandError } from "#config";
 import { askCluster, type ClusterAccess } from "../cluster/ask-cluster.ts";
 import { withStoredMember } from "../cluster/stored-member.ts";
 import { showNodeId } from "../show-node-id.ts";
+import { askOtherShards, otherShardsIn } from "./other-shards.ts";
 
 const statusMethod = {
   path: "/etcdserverpb.Maintenance/Status",
@@ -20,8 +21,8 @@ const snapshotMethod = {
   response: etcd.snapshotResponseWire,
 };
 
-/** @throws CommandError as `askCluster` */
-export function saveServedRecords(access: ClusterAccess, file: string): Promise<void> {
+/** Resolves with the names of the other shards. @throws CommandError as `askCluster` */
+export function saveServedRecords(access: ClusterAccess, file: string): Promise<readonly string[]> {
   return askCluster({ ...access, instead: () => "back it up with etcdctl" }, async (server) => {
     const client = new GrpcClient(server);
     try {
@@ -34,6 +35,7 @@ export function saveServedRecords(access: ClusterAccess, file: string): Promise<
         });
       }
       await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
+      return await askOtherShards(client);
     } finally {
       client.close();
     }
@@ -47,10 +49,11 @@ async function* blobsOf(answers: AsyncIterable<etcd.SnapshotResponse>): AsyncGen
 export function saveStoredRecords(
   places: { readonly home: string; readonly scratch: string },
   file: string,
-): Promise<void> {
-  return withStoredMember(places, (member) =>
-    writeFile(file, withHash(member.snapshot()), { mode: 0o600 }),
-  );
+): Promise<readonly string[]> {
+  return withStoredMember(places, async (member) => {
+    await writeFile(file, withHash(member.snapshot()), { mode: 0o600 });
+    return otherShardsIn(member.machine.replicas.routes.shards.state);
+  });
 }
 
 async function* withHash(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<Uint8Array> {

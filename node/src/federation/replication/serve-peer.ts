@@ -89,7 +89,10 @@ interface Asked {
   readonly call: Call;
 }
 
-async function answer(parts: Parts, { peer, call, sharding }: Asked & Pick<Served, "sharding">): Promise<Uint8Array> {
+async function answer(
+  parts: Parts,
+  { peer, call, sharding }: Asked & Pick<Served, "sharding">,
+): Promise<Uint8Array> {
   const { write, release, watch, describe } = call;
   if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
   if (write !== undefined) return applyWrite(parts, { peer, write });
@@ -169,7 +172,10 @@ async function pollWatch(
   const { machine } = parts.member;
   const range = { ...etcd.rangeRequestWire.empty(), key: watch.key, rangeEnd: watch.rangeEnd };
   const served = (): number => floorOf(parts.replicas.routes.servedTo(peer, { range }));
-  const floor = Math.max(served(), parts.replicas.routes.shards.floorOf(keyRange(watch.key, watch.rangeEnd)));
+  const floor = Math.max(
+    served(),
+    parts.replicas.routes.shards.floorOf(keyRange(watch.key, watch.rangeEnd)),
+  );
   if (watch.startRevision <= 0n) return watchResponse({ revision: machine.revision });
   if (watch.startRevision <= floor) return watchResponse({ compactRevision: floor + 1 });
   let wake: (() => void) | undefined;

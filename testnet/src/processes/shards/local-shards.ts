@@ -3,7 +3,7 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NetworkError } from "../network-error.ts";
 import type { NetworkCluster } from "../network-file.ts";
-import { metricsUrl, planNamed, portsOfBlock, type NodeWithPeer } from "../plan.ts";
+import { isShardNode, metricsUrl, planNamed, portsOfBlock, type NodeWithPeer } from "../plan.ts";
 import { planHomes, writeHomes } from "../planned-homes.ts";
 import { findPorts } from "../ports.ts";
 import type { NodeReport } from "../supervisor.ts";
@@ -21,8 +21,6 @@ interface Wanted {
 /** Ports are left free for so many nodes that are added to the clusters later. */
 const spareNodes = 8;
 const enrolledName = "enrolled";
-
-export const isShardNode = ({ name }: { readonly name: string }): boolean => /^s\d+n\d+$/.test(name);
 
 export function clearShards(home: string): void {
   for (const name of namesIn(home)) rmSync(join(home, name), { recursive: true });
@@ -55,7 +53,10 @@ export async function openShards(wanted: Wanted): Promise<readonly NodeWithPeer[
 }
 
 /** Adds each new shard to the root's map, once: the operator may remove it, or turn users on. */
-export async function enrolShards(nodes: readonly NodeWithPeer[], root: NodeWithPeer): Promise<void> {
+export async function enrolShards(
+  nodes: readonly NodeWithPeer[],
+  root: NodeWithPeer,
+): Promise<void> {
   for (const { name, home, dataPort } of nodes) {
     if (!name.endsWith("n0") || existsSync(join(home, enrolledName))) continue;
     const { DataNode, enrolShard } = await import("@pyralog/wallet-cli/client");

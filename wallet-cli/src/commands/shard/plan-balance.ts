@@ -37,7 +37,11 @@ export function planBalance(loads: readonly etcd.ShardLoad[]): readonly PlannedM
     if (to === undefined) return moves;
     const [best] = others.toReversed().flatMap((from) =>
       [...from.movable]
-        .map((load) => ({ from, load, gain: Math.min(weightOf(load), from.weight - to.weight - weightOf(load)) }))
+        .map((load) => ({
+          from,
+          load,
+          gain: Math.min(weightOf(load), from.weight - to.weight - weightOf(load)),
+        }))
         .filter(({ gain }) => gain > least)
         .toSorted((one, other) => other.gain - one.gain),
     );

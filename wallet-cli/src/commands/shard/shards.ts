@@ -15,17 +15,21 @@ const blank = etcd.shardRequestWire.empty();
 const [sampleMs, progressEveryMs] = [2_000, 5_000];
 
 export async function listShards(context: Context, place: DataPlace): Promise<void> {
-  const work = (node: DataNode) => node.call(shardMethods.list, blank);
-  const { map, loads } = await onNode(context, { place, work });
+  const { map, loads } = await onNode(context, {
+    place,
+    work: (node) => node.call(shardMethods.list, blank),
+  });
   const shards = shardsJson(map).map((shard) => {
-    const { isReachable = false, prefixes = [] } = loads.find((one) => one.shard === shard.id) ?? {};
-    const total = (name: "keys" | "bytes") => (isReachable ? sum(prefixes.map((one) => one[name])) : null);
+    const { isReachable = false, prefixes = [] } =
+      loads.find((one) => one.shard === shard.id) ?? {};
+    const total = (name: "keys" | "bytes") =>
+      isReachable ? sum(prefixes.map((one) => one[name])) : null;
     return { ...shard, reachable: isReachable, keys: total("keys"), bytes: total("bytes") };
   });
   const rows = shards.map(({ name, root, prefixes, keys, bytes, endpoints }) =>
     [
       name,
-      [...prefixes, ...(root ? ["(root: all other keys)"] : [])].join(" ") || "-",
+      [...prefixes, ...(root ? ["(root: all other keys)"] : [])].join(" "),
       String(keys ?? "unreachable"),
       String(bytes ?? "-"),
       endpoints.join(","),
@@ -36,7 +40,9 @@ export async function listShards(context: Context, place: DataPlace): Promise<vo
     json: { version: map.version, shards, move },
     text: [
       tableFromRows(["shard", "prefixes", "keys", "bytes", "endpoints"], rows),
-      ...(move === null ? [] : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
+      ...(move === null
+        ? []
+        : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
     ].join("\n"),
   });
 }
@@ -48,7 +54,10 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
   const work = (node: DataNode): Promise<etcd.ShardsResponse> => {
     if (!endpoint.includes(":")) return node.call(shardMethods.add, { ...blank, shard: endpoint });
     const as = (user: string | undefined) =>
-      onNode(context, { place: { ...place, endpoint, user }, work: (added) => enrolShard(node, added) });
+      onNode(context, {
+        place: { ...place, endpoint, user },
+        work: (added) => enrolShard(node, added),
+      });
     // A new cluster has no users, even if the root has.
     return as(place.user).catch((error: unknown) => {
       if (!String(error).includes("authentication is not enabled")) throw error;
@@ -56,7 +65,10 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
     });
   };
   const { map } = await onNode(context, { place, work });
-  answer(context, { map, text: "Added. Give it keys with `pyralog shard move` or `shard balance`." });
+  answer(context, {
+    map,
+    text: "Added. Give it keys with `pyralog shard move` or `shard balance`.",
+  });
 }
 
 export async function removeShard(context: Context, asked: Named): Promise<void> {
@@ -67,7 +79,10 @@ export async function removeShard(context: Context, asked: Named): Promise<void>
   answer(context, { map, text: `${shard} is no longer a shard. You can stop its nodes.` });
 }
 
-export async function moveShard(context: Context, asked: Named & { readonly prefix: string }): Promise<void> {
+export async function moveShard(
+  context: Context,
+  asked: Named & { readonly prefix: string },
+): Promise<void> {
   const { shard } = asked;
   const prefix = prefixFrom(asked.prefix);
   if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
@@ -78,8 +93,10 @@ export async function moveShard(context: Context, asked: Named & { readonly pref
 
 export async function balanceShards(context: Context, place: DataPlace): Promise<void> {
   const signed = { ...place, password: (await accessOf(context, place)).user?.password };
-  const measure = (node: DataNode) => node.call(shardMethods.list, { ...blank, sampleMs });
-  const { map, loads } = await onNode(context, { place: signed, work: measure });
+  const { map, loads } = await onNode(context, {
+    place: signed,
+    work: (node) => node.call(shardMethods.list, { ...blank, sampleMs }),
+  });
   const planned = planBalance(loads);
   const moves = planned.map(({ load, ...shards }) => ({
     ...moveJson(map, { prefix: load.prefix, ...shards }),
@@ -113,12 +130,17 @@ function moveWithProgress(
 }
 
 function answer(context: Context, { map, text }: { map: etcd.ShardMap; text: string }): void {
-  context.output.answer({ json: { version: map.version, shards: shardsJson(map) }, text: plain(text) });
+  context.output.answer({
+    json: { version: map.version, shards: shardsJson(map) },
+    text: plain(text),
+  });
 }
 
 function shardsJson({ shards, assignments }: etcd.ShardMap) {
   return shards.map(({ id, name, endpoints }, index) => {
-    const prefixes = assignments.filter(({ shard }) => shard === id).map((one) => shown(one.prefix));
+    const prefixes = assignments
+      .filter(({ shard }) => shard === id)
+      .map((one) => shown(one.prefix));
     return { name, id, root: index === 0, prefixes, endpoints };
   });
 }

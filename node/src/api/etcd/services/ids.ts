@@ -25,7 +25,10 @@ export function idMethods(door: IdDoor): Methods {
         if (!kinds.has(kind)) throw new ClusterError("ID_KIND_UNKNOWN");
         if (count === 0 || count > idCountMax) throw new ClusterError("ID_COUNT_INVALID");
         const fromRoot = door.replicator?.sharding.allocateIds({ kind, count });
-        return { first: await inTime(fromRoot ?? door.backend.allocateIds({ kind, count })), count };
+        return {
+          first: await inTime(fromRoot ?? door.backend.allocateIds({ kind, count })),
+          count,
+        };
       },
     ),
   };

@@ -76,11 +76,11 @@ function requestOf({ from, to }: KeyRange): etcd.RangeRequest {
 }
 
 function piecesOf(handler: ClusterHandler, range: KeyRange): readonly Piece[] {
-  const inner = handler.backend.machine.replicas.routes
-    .overlapping(range)
+  const { routes } = handler.backend.machine.replicas;
+  const inner = [...routes.overlapping(range), ...routes.shards.piecesOf(range)]
     .flatMap(({ range: { from, to } }) => [from, to])
     .filter((border) => border > range.from && border < range.to);
-  const borders = [...new Set([range.from, ...inner])];
+  const borders = [...new Set([range.from, ...inner.toSorted()])];
   return borders.map((from, index) => {
     const piece = { from, to: borders[index + 1] ?? range.to };
     return { range: piece, home: homeOf(handler, piece) };
@@ -90,7 +90,11 @@ function piecesOf(handler: ClusterHandler, range: KeyRange): readonly Piece[] {
 function homeOf({ backend }: ClusterHandler, range: KeyRange): Home {
   const { routes } = backend.machine.replicas;
   const route = valueOf(routes.routeOf({ range: requestOf(range) }, "read"));
-  return route.kind === "forward" ? route.home : { id: "", name: "root" };
+  const { shards } = routes;
+  const home = route.kind === "forward" ? route.home : shards.get(shards.state.self);
+  const name =
+    home === undefined || home.id === shards.state.map.shards[0]?.id ? "root" : home.name;
+  return { id: route.kind === "forward" ? route.home.id : "", name };
 }
 
 /** By the name of the shard. */

@@ -94,6 +94,11 @@ export class LocalShard {
     return isOpen && canAct && moving?.isServing === false ? move : undefined;
   }
 
+  /** Says more than a promotion that made no progress. */
+  #linkFailure(): string | undefined {
+    return this.shards.moving?.links.find(({ detail }) => detail !== "")?.detail;
+  }
+
   async #pull({ number, prefix }: etcd.ShardMove): Promise<void> {
     const parts = this.#parts;
     let failingSinceMs: number | undefined;
@@ -105,8 +110,7 @@ export class LocalShard {
         failingSinceMs ??= parts.monotonicMs;
         const isLate = parts.monotonicMs - failingSinceMs > linkLimits.moveFailingMsMax;
         if (isLate || hasCode(error, ["REPLICA_LEASE"])) {
-          const link = this.shards.moving?.links[0]?.detail ?? "";
-          const reason = isLate && link !== "" ? link : error.message;
+          const reason = isLate ? (this.#linkFailure() ?? error.message) : error.message;
           return this.command({ failed: { number, reason } });
         }
         await parts.sleep(linkLimits.tickMs);

@@ -2,7 +2,7 @@
 import { compareBytes, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "#cluster/mvcc";
-import { assignedTo, describePrefix, replicaLimits } from "#cluster/replicas";
+import { assignedTo, describePrefix, isReservedForRoot, replicaLimits } from "#cluster/replicas";
 import type { Report } from "./messages.ts";
 
 type ShardMap = etcd.ShardMap;
@@ -37,7 +37,8 @@ export function withoutShard(map: ShardMap, { id, name }: etcd.Shard): ShardMap 
   if (id === map.shards[0]?.id) throw invalid(`${name} is the root, which cannot be removed`);
   if (map.move?.from === id || map.move?.to === id) throw busy(map.move);
   const owned = map.assignments.filter(({ shard }) => shard === id);
-  if (owned.length === 0) return changed(map, { shards: map.shards.filter((one) => one.id !== id) });
+  if (owned.length === 0)
+    return changed(map, { shards: map.shards.filter((one) => one.id !== id) });
   const prefixes = owned.slice(0, 5).map(({ prefix }) => shown(prefix));
   throw invalid(`${name} still owns ${prefixes.join(", ")}; run shard move for each prefix first`);
 }
@@ -53,6 +54,7 @@ export function withMove(
   }
   if (map.move !== undefined) throw busy(map.move);
   const key = latin1FromBytes(prefix);
+  if (isReservedForRoot(key)) throw invalid(`${shown(prefix)} overlaps the keys of storage deals`);
   const from = assignedTo(map, key);
   const inner = map.assignments.find(
     (one) => one.prefix.length > prefix.length && latin1FromBytes(one.prefix).startsWith(key),

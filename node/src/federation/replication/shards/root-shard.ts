@@ -44,7 +44,8 @@ export async function callShard(
 export class RootShard {
   readonly #given: ShardParts;
   readonly #contacts = new Map<string, Contact>();
-  #users: { readonly at: string; readonly digest: string; readonly snapshot: Uint8Array } | undefined;
+  #users:
+    { readonly at: string; readonly digest: string; readonly snapshot: Uint8Array } | undefined;
   #isChanging = false;
 
   constructor(given: ShardParts) {

@@ -79,13 +79,18 @@ export class Sharding {
 
   /** Answers another shard, after a read barrier. @throws ClusterError */
   async serve(peer: string, call: ShardCall): Promise<Uint8Array> {
-    const { sync, measure, allocateIds } = call;
+    const { sync, measure } = call;
     const { shards } = this.#local;
     if (peer === shards.state.map.shards[0]?.id) {
       if (sync !== undefined) return reportWire.encode(await this.#local.sync(sync));
       return etcd.shardLoadWire.encode(await this.#local.measure(measure?.sampleMs ?? 0));
     }
     if (!shards.isRoot || shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
+    return this.#serveAsRoot(call);
+  }
+
+  async #serveAsRoot(call: ShardCall): Promise<Uint8Array> {
+    const { allocateIds } = call;
     const first = allocateIds && (await this.#parts.member.allocateIds?.(allocateIds));
     if (allocateIds !== undefined && first !== undefined) {
       return etcd.allocateIdsResponseWire.encode({ first, count: allocateIds.count });
@@ -147,7 +152,9 @@ export class Sharding {
       const next = isOurs(map) ? undefined : withMove(map, { prefix, to: shardNamed(map, to).id });
       if (next?.move === undefined) return undefined;
       // Both must be done with any earlier move, whose promotion could otherwise act on this one.
-      await Promise.all([next.move.from, to].map((id) => this.#root.sync(shardNamed(map, id), map)));
+      await Promise.all(
+        [next.move.from, to].map((id) => this.#root.sync(shardNamed(map, id), map)),
+      );
       return next;
     });
     while (isOurs(this.described.map)) {

@@ -7,4 +7,5 @@ export {
   type FixedReplicationOptions,
   type ReplicationSeedOptions,
 } from "./options.ts";
+export { runShardsSeed } from "./run-shards-seed.ts";
 export { runReplicationSeed, type ReplicationSeedResult } from "./run-replication-seed.ts";

@@ -1,0 +1,118 @@
+import assert from "node:assert/strict";
+import { bytesFromText } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { federated, keyOf, putOf, puts } from "./a-federation.ts";
+
+function ask(site, [action, shard = "", prefix = ""]) {
+  return site.replicator.sharding.administer(action, {
+    shard,
+    prefix: bytesFromText(prefix),
+    sampleMs: 0,
+  });
+}
+
+/** c0 is the root, and /p/ with the key `a` has moved from it to c1. */
+function sharded(test) {
+  return federated(async (federation) => {
+    const { c0, c1, c2 } = federation;
+    await c0.put("a=1");
+    for (const site of [c1, c2]) {
+      await site.replicator.sharding.join("c0");
+      await ask(c0, ["add", site.name]);
+    }
+    await ask(c2, ["move", "c1", "/p/"]);
+    await test(federation);
+  });
+}
+
+describe("shards", () => {
+  it(
+    "store a key once, and serve it at every shard",
+    sharded(async ({ c0, c1, c2, sites }) => {
+      await c2.put("b=2");
+      await c1.put("/other=3");
+      for (const site of sites) assert.deepEqual(await site.records(), ["a=1", "b=2"]);
+      const { loads } = await ask(c0, ["list"]);
+      assert.deepEqual(
+        loads.map(({ prefixes }) => prefixes.map(({ keys }) => keys)),
+        [[1], [2], []],
+      );
+      assert.ok(sites.every(({ status }) => status === undefined));
+    }),
+  );
+
+  it(
+    "name the shards that a request or a lease spans",
+    sharded(async ({ c0 }) => {
+      const spanned = { code: "SHARDS_SPANNED", message: /c1, c0/ };
+      await assert.rejects(c0.txn({ success: puts("a=2", "/other=2") }), spanned);
+      await assert.rejects(c0.putWith({ ...putOf("a=2"), lease: 7n }), { code: "SHARDS_SPANNED" });
+    }),
+  );
+
+  it(
+    "answer revisions from before a move with compacted",
+    sharded(async ({ sites, until }) => {
+      for (const site of sites) {
+        await assert.rejects(site.range({ key: keyOf("a"), revision: 2n }), {
+          code: "REVISION_COMPACTED",
+        });
+        const heard = site.watch({ startRevision: 2n });
+        await until(() => heard.some(({ compactRevision }) => compactRevision > 0n));
+      }
+    }),
+  );
+
+  it(
+    "split a prefix, join it again, and remove only an empty shard",
+    sharded(async ({ c0, c2 }) => {
+      await c0.put("hot/x=2");
+      await ask(c0, ["move", "c2", "/p/hot/"]);
+      await assert.rejects(c0.records(), { code: "SHARDS_SPANNED", message: /c1, c2/ });
+      await assert.rejects(ask(c0, ["move", "c0", "/p/"]), { code: "SHARD_INVALID" });
+      await assert.rejects(ask(c0, ["remove", "c2"]), /still owns \/p\/hot\//);
+      await ask(c0, ["move", "c1", "/p/hot/"]);
+      await ask(c0, ["remove", "c2"]);
+      assert.deepEqual(await c0.records(), ["a=1", "hot/x=2"]);
+      await assert.rejects(c2.put("a=3"), { code: "SHARD_UNLISTED" });
+    }),
+  );
+
+  it(
+    "cancel the move of a leased key, and make it later",
+    sharded(async ({ c0, c1 }) => {
+      await c1.backend.propose({ leaseGrant: { id: 7n, ttl: 600n } });
+      await c1.putWith({ ...putOf("b=2"), lease: 7n });
+      await assert.rejects(ask(c0, ["move", "c2", "/p/"]), {
+        code: "SHARD_MOVE_FAILED",
+        message: /leases/,
+      });
+      await c0.delete("b");
+      await ask(c0, ["move", "c2", "/p/"]);
+      assert.deepEqual(await c1.records(), ["a=1"]);
+    }),
+  );
+
+  it(
+    "copy the root's users, and refuse to change them",
+    sharded(async ({ c0, c1, until }) => {
+      const authUserAdd = {
+        ...etcd.authUserAddRequestWire.empty(),
+        name: "ann",
+        hashedPassword: btoa("x"),
+      };
+      assert.equal((await c1.backend.propose({ authUserAdd })).error.code, "SHARD_NOT_ROOT");
+      await c0.backend.propose({ authUserAdd });
+      await until(() => c1.backend.machine.auth.hashedPasswordOf("ann") !== undefined);
+    }),
+  );
+
+  it(
+    "are made only of empty clusters that agree",
+    federated(async ({ c0, c1 }) => {
+      await assert.rejects(ask(c0, ["add", "c1"]), /has not joined/);
+      await c1.put("a=1");
+      await assert.rejects(c1.replicator.sharding.join("c0"), /must have no keys/);
+    }),
+  );
+});

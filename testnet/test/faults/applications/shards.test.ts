@@ -1,0 +1,114 @@
+import assert from "node:assert/strict";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { dataMethods, DataNode, shardMethods } from "@pyralog/wallet-cli/client";
+import { RegisterHistory } from "#checkers";
+import { controlPath, sendOrder, Session } from "#processes";
+import { portOf } from "../../e2e/port-of.ts";
+
+const prefix = bytesFromText("/p/");
+const keys = ["/p/a", "/p/b", "/p/c"];
+
+/** Undefined if the call fails. A connection of its own, since nodes come and go. */
+async function ask({ etcd: address }, [method, request]) {
+  const node = new DataNode(address);
+  const answer = await node
+    .call(method, { ...method.request.empty(), ...request })
+    .catch(() => undefined);
+  node.close();
+  return answer;
+}
+
+async function until(attempt) {
+  for (;;) {
+    const value = await attempt();
+    if (value) return value;
+    await sleep(20);
+  }
+}
+
+function use(history, { node, key, value }) {
+  return history.record({ key, value }, async () => {
+    if (value !== undefined) {
+      return (
+        (await ask(node, [
+          dataMethods.put,
+          { key: bytesFromText(key), value: bytesFromText(value) },
+        ])) && ""
+      );
+    }
+    const read = await ask(node, [dataMethods.range, { key: bytesFromText(key) }]);
+    return read && textFromBytes((read.kvs[0] ?? etcd.keyValueWire.empty()).value);
+  });
+}
+
+async function leaderOf(nodes) {
+  const statuses = await Promise.all(nodes.map((node) => ask(node, [dataMethods.status, {}])));
+  return nodes[statuses.findIndex((status) => status && status.leader === status.header.memberId)];
+}
+
+describe("two shards of three nodes", function () {
+  this.timeout(240_000);
+  let home, session;
+
+  after(async () => {
+    await session?.stop();
+    rmSync(home, { recursive: true, force: true });
+  });
+
+  it("move a prefix under writes and kill -9 of either leader, and lose nothing", async () => {
+    home = mkdtempSync(join(tmpdir(), "pyralog-shards-"));
+    const shape = { mode: "federated", clusters: 1, nodes: 3, shards: 2 };
+    session = await Session.start({
+      ...shape,
+      home,
+      basePort: portOf(25_856),
+      exited: () => undefined,
+    });
+    await session.ready();
+    const {
+      clusters: [root],
+      shards: [other],
+    } = session.network();
+    const nodes = [...root.nodes, ...other.nodes];
+    const history = new RegisterHistory();
+    const run = { count: 0, isOver: false };
+    const clients = keys.map(async (key) => {
+      for (let turn = 0; !run.isOver; turn++) {
+        const value = turn % 2 === 0 ? `v${++run.count}` : undefined;
+        await use(history, { node: nodes[(turn + run.count) % nodes.length], key, value });
+        await sleep(50);
+      }
+    });
+    try {
+      // s1 is the target of the first move, and the source of the second.
+      for (const shard of ["s1", "c0"]) {
+        const before = history.acknowledged;
+        await until(() => history.acknowledged > before + 20);
+        const leader = await until(() => leaderOf(other.nodes));
+        const moved = until(() => ask(root.nodes[0], [shardMethods.move, { prefix, shard }]));
+        await Promise.race([
+          moved,
+          until(
+            async () =>
+              (await ask(leader, [shardMethods.map, {}]))?.map.move ?? run.movedTo === shard,
+          ),
+        ]);
+        await sendOrder(controlPath(home), { order: "kill", node: leader.name });
+        await moved;
+        run.movedTo = shard;
+        if (shard === "s1")
+          await sendOrder(controlPath(home), { order: "restart", node: leader.name });
+      }
+    } finally {
+      run.isOver = true;
+      await Promise.all(clients);
+    }
+    for (const key of keys) await until(() => use(history, { node: root.nodes[0], key }));
+    history.check();
+  });
+});
