@@ -39,7 +39,12 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
   const samples = [...new Map(pieces.flat().map((piece) => [piece.home.id, piece])).values()];
   const chosen = chosenRevisions(asked.revisions, samples);
   const local = samples.find(({ home }) => home.id === "");
-  const scan = handler.backend.machine.reads.scan(chosen.get(local?.home.name ?? "") ?? 0n);
+  const localRevision = chosen.get(local?.home.name ?? "") ?? 0n;
+  // This refuses a revision from before the keys moved here.
+  for (const { range } of pieces.flat().filter(({ home }) => home.id === "")) {
+    handler.assertAllowed({ range: { ...requestOf(range), revision: localRevision } }, caller);
+  }
+  const scan = handler.backend.machine.reads.scan(localRevision);
   const revisions = new Map([["", BigInt(scan.revision)]]);
   try {
     for (const piece of samples.filter((one) => one !== local)) {
