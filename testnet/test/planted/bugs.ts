@@ -4,6 +4,7 @@ import { acrossBugs } from "./across-bugs.ts";
 import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
 import { failoverBugs } from "./failover-bugs.ts";
+import { miningBugs } from "./mining-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
 import { posBugs } from "./pos-bugs.ts";
 import { replicationBugs } from "./replication-bugs.ts";
@@ -20,6 +21,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...failoverBugs,
   ...replicationBugs,
   ...posBugs,
+  ...miningBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);
