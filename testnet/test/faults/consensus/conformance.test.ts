@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { engineNames } from "@pyralog/chain/consensus";
 import { casesOf, conformanceOptions, describeFailure, runSeed } from "#simulator";
-import { sized } from "../../../chain/test/sized.ts";
+import { sized } from "../../../../chain/test/sized.ts";
 
 const seeds = sized({ short: 1, long: 16 });
 
