@@ -5,6 +5,7 @@ import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
 import { failoverBugs } from "./failover-bugs.ts";
 import { miningBugs } from "./mining-bugs.ts";
+import { leaderBugs } from "./leader-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
 import { posBugs } from "./pos-bugs.ts";
 import { replicationBugs } from "./replication-bugs.ts";
@@ -22,6 +23,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...replicationBugs,
   ...posBugs,
   ...miningBugs,
+  ...leaderBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);
