@@ -106,7 +106,7 @@ async function write(
         const key = bytesFromText(`/p${next % prefixes}/${count}/${next}`);
         next += shards;
         const request = { ...etcd.putRequestWire.empty(), key, value };
-        await router.nodeFor(key).call(dataMethods.put, { request, repeatable: true });
+        await router.call(dataMethods.put, { request, repeatable: true });
       }
     });
     await Promise.all(writers);

@@ -20,10 +20,12 @@ export class RegisterHistory {
     answer: () => Promise<string | undefined>,
   ): Promise<boolean> {
     const call = this.#clock++;
-    const output = await answer();
     const history = this.#keys.get(key) ?? [];
     this.#keys.set(key, history);
-    history.push({ input: value, output, call, end: this.#clock++ });
+    // Listed at once, so that `check` may run while calls are open.
+    const index = history.push({ input: value, output: undefined, call, end: call }) - 1;
+    const output = await answer();
+    history[index] = { input: value, output, call, end: this.#clock++ };
     if (output !== undefined) this.acknowledged++;
     return output !== undefined;
   }

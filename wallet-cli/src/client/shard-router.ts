@@ -4,6 +4,8 @@
  */
 import { equalBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { ClientError } from "./client-error.ts";
+import type { Method } from "./grpc.ts";
 import { NearestNode } from "./nearest-node.ts";
 import { shardMethods } from "./shard-methods.ts";
 
@@ -32,13 +34,27 @@ export class ShardRouter {
     this.#refreshedMs = Number.POSITIVE_INFINITY;
     const asked = this.#entry.call(shardMethods.map, { request: {}, repeatable: true });
     const known = await asked.catch(() => undefined);
-    if (known !== undefined && known.map.version >= this.#known.map.version) this.#known = known;
+    this.#known = known ?? this.#known;
     const owners = new Set(this.#known.map.assignments.map(({ shard }) => shard));
     const others = this.#known.map.shards.filter(
       ({ id }, index) => id !== this.#known.self && (index === 0 || owners.has(id)),
     );
     await Promise.all(others.map(({ endpoints }) => this.#connect(endpoints)));
     this.#refreshedMs = performance.now();
+  }
+
+  /** As `NearestNode.call`. A shard that is gone, or was removed, leaves it to the first node. */
+  async call<Request extends { readonly key: Uint8Array }, Response>(
+    method: Method<Request, Response>,
+    asked: { readonly request: Request; readonly repeatable: boolean },
+  ): Promise<Response> {
+    const node = this.nodeFor(asked.request.key);
+    try {
+      return await node.call(method, asked);
+    } catch (error) {
+      if (node === this.#entry || !isGone(error)) throw error;
+      return this.#entry.call(method, asked);
+    }
   }
 
   nodeFor(key: Uint8Array): NearestNode {
@@ -69,4 +85,10 @@ export class ShardRouter {
     this.#connecting.delete(node);
     this.#direct.set(urls.join(), node);
   }
+}
+
+/** A request that must not be repeated, and may have arrived, fails with another code. */
+function isGone(error: unknown): boolean {
+  if (!(error instanceof ClientError)) return false;
+  return error.code === "NODE_UNREACHABLE" || error.message.includes("not in the shard map");
 }

@@ -48,13 +48,11 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
   await router.refresh();
   const getBytes = async (key: Key): Promise<Uint8Array | undefined> => {
     const request = { ...etcd.rangeRequestWire.empty(), key: bytesOf(key) };
-    return (
-      await router.nodeFor(request.key).call(dataMethods.range, { request, repeatable: true })
-    ).kvs[0]?.value;
+    return (await router.call(dataMethods.range, { request, repeatable: true })).kvs[0]?.value;
   };
   const changeSet = async (key: Key, change: Partial<etcd.ChangeSetRequest>): Promise<void> => {
     const request = { key: bytesOf(key), add: [], remove: [], ...change };
-    await router.nodeFor(request.key).call(replicaMethods.changeSet, { request, repeatable: true });
+    await router.call(replicaMethods.changeSet, { request, repeatable: true });
   };
   return {
     get endpoint() {
@@ -67,20 +65,18 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     },
     async put(key, value) {
       const request = { ...etcd.putRequestWire.empty(), key: bytesOf(key), value: bytesOf(value) };
-      await router.nodeFor(request.key).call(dataMethods.put, { request, repeatable: true });
+      await router.call(dataMethods.put, { request, repeatable: true });
     },
     async delete(key) {
       const request = { ...etcd.deleteRangeRequestWire.empty(), key: bytesOf(key) };
-      await router
-        .nodeFor(request.key)
-        .call(dataMethods.deleteRange, { request, repeatable: true });
+      await router.call(dataMethods.deleteRange, { request, repeatable: true });
     },
     async increment(key, delta = 1n) {
       if (typeof delta !== "bigint" || BigInt.asIntN(64, delta) !== delta) {
         throw invalid("a delta is a bigint of 64 bits, such as 5n");
       }
       const request = { key: bytesOf(key), delta };
-      const { value } = await router.nodeFor(request.key).call(replicaMethods.increment, {
+      const { value } = await router.call(replicaMethods.increment, {
         request,
         repeatable: false,
       });

@@ -27,6 +27,17 @@ function sharded(test) {
 
 describe("shards", () => {
   it(
+    "take IDs from the root alone",
+    sharded(async ({ c0, c1 }) => {
+      const asked = { kind: etcd.idKind.session, count: 10 };
+      const first = await c0.backend.allocateIds(asked);
+      const forwarded = await c1.replicator.sharding.allocateIds(asked);
+      assert.ok(forwarded >= first + 10n);
+      assert.ok((await c0.backend.allocateIds(asked)) >= forwarded + 10n);
+    }),
+  );
+
+  it(
     "store a key once, and serve it at every shard",
     sharded(async ({ c0, c1, c2, sites }) => {
       await c2.put("b=2");

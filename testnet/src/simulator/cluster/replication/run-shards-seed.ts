@@ -12,7 +12,7 @@ import { SimFederation, type Site } from "./sim-federation.ts";
 
 const prefix = "/p/";
 const keys = ["a", "b", "c", "d"].map((name) => prefix + name);
-const [moves, triesMax] = [4, 600];
+const [moves, waitMsMax] = [4, 90_000];
 
 export async function runShardsSeed(options: {
   readonly seed: number;
@@ -64,6 +64,8 @@ class ShardsRun {
       const victim = this.#prng.chance(1, 2) ? owner : target;
       await Promise.all([this.#administer("move", target), move % 2 === 1 && this.#crash(victim)]);
       owner = target;
+      await owner.sleep(500);
+      this.history.check();
     }
     this.#isOver = true;
     await Promise.all(clients);
@@ -132,7 +134,8 @@ class ShardsRun {
   }
 
   async #until(what: string, attempt: () => Promise<boolean | undefined>): Promise<void> {
-    for (let tries = 0; tries < triesMax; tries++) {
+    const { world } = this.federation;
+    for (const endMs = world.nowMs + waitMsMax; world.nowMs < endMs;) {
       for (const { failure } of this.federation.sites) if (failure !== undefined) throw failure;
       if ((await attempt()) === true) return;
       await this.#root.sleep(100);
