@@ -204,16 +204,19 @@ describe("validators as an attacker would have them", () => {
   });
 
   it("case 62: no proof of a state holds after a change to any of its bytes", () => {
+    const table = new Map<string, Uint8Array | undefined>();
     const state = new VersionedState({
       versionsMax: 2,
       cacheBytesMax: 100_000,
-      values: { get: () => undefined },
+      values: { get: (key) => table.get(String(key)) },
     });
     const writes = Array.from({ length: 50 }, (_, index) => ({
       key: bytesFromText(`bank/${index}`),
       value: bytesFromText(`value ${index}`),
     }));
-    state.commit(finish(state.stage(writes, createHeight(1n))));
+    const staged = finish(state.stage(writes, createHeight(1n)));
+    for (const { key, value } of staged.batch) table.set(String(key), value);
+    state.commit(staged);
     const { root } = state.latest();
     for (const [key, value] of [
       [bytesFromText("bank/7"), bytesFromText("value 7")],
