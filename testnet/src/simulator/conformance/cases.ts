@@ -7,7 +7,7 @@ import { drawOptions, type FixedOptions, type SeedOptions } from "../options.ts"
 import { fastTimeouts } from "../timeouts.ts";
 import { claims } from "./claims.ts";
 
-export const conformanceCases = [
+const conformanceCases = [
   "faults",
   "partitions",
   "crashes",
