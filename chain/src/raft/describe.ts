@@ -28,7 +28,7 @@ import {
   type SoftState,
 } from "./types.ts";
 
-export type DescribeData = (data: Uint8Array) => string;
+type DescribeData = (data: Uint8Array) => string;
 
 const messageNames: Readonly<Record<number, string>> = {
   [messageType.hup]: "MsgHup",
