@@ -11,6 +11,8 @@ const engines = [
   // Other tests of this suite do the same under Tendermint.
   ...sized({ short: [], long: [{ name: "tendermint", clusters: 4, params: [] }] }),
   { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
+  { name: "raft", clusters: 3, params: [] },
+  { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },
 ];
 
 for (const { name, clusters, params } of engines) {
