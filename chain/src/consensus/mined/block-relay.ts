@@ -15,7 +15,6 @@ interface Peer {
   readonly allowance: Allowance;
   /** Claimed, not verified. */
   work?: bigint;
-  heardMs?: number;
   /** The last block that it sent and the tree has: a long side chain continues from there. */
   reached?: Uint8Array;
 }
@@ -47,6 +46,8 @@ export function locate(
 }
 
 export class BlockRelay {
+  /** The height of the tip when a peer last announced no more work than it has. */
+  levelHeight: bigint | undefined;
   readonly #tree: BlockTree;
   readonly #outbox: Outbox;
   readonly #prng: Prng;
@@ -63,11 +64,10 @@ export class BlockRelay {
     return [...this.#peers.keys()];
   }
 
-  /** Whether the peer has announced its tip lately, and claims no more work than this node has. */
+  /** Whether the peer has announced its tip, and claims no more work than this node has. */
   isLevelWith(peer: PeerId): boolean {
-    const { work = 0n, heardMs = -Infinity } = this.#peers.get(peer) ?? {};
-    const isHeard = this.#outbox.monotonicMs - heardMs <= minedLimits.silenceMsMax;
-    return isHeard && work <= this.#tree.tip.work;
+    const work = this.#peers.get(peer)?.work;
+    return work !== undefined && work <= this.#tree.tip.work;
   }
 
   /** A random one of those that claim more work. */
@@ -121,7 +121,7 @@ export class BlockRelay {
     const known = this.#peers.get(peer);
     if (known === undefined) return true;
     known.work = fromBigEndian(body);
-    known.heardMs = this.#outbox.monotonicMs;
+    if (this.isLevelWith(peer)) this.levelHeight = this.#tree.tip.height;
     // A request that brought nothing is repeated only at the next tick.
     if (this.#asked?.peer === peer && this.#asked.hasGained) this.#asked = undefined;
     if (this.#asked === undefined && !this.isLevelWith(peer)) this.#fetchFrom(peer);

@@ -12,8 +12,6 @@ export const minedLimits = Object.freeze({
   locatorHashesMax: 32,
   /** The tip is announced, and an unanswered request repeated, at this interval. */
   tickMs: 500,
-  /** A link can be cut long before the transport notices. */
-  silenceMsMax: 1500,
   /** Final headers that are kept to verify a deeper reorganisation. */
   finalHeadersMax: 4096,
   /** The log is compacted when it has doubled, and grown by at least this. */

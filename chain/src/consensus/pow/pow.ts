@@ -113,14 +113,19 @@ class ProofOfWork implements Engine {
     return mined.settle({ mayMine: best.length + 1 < depth || !this.#isCutOff() });
   }
 
-  /** A node that is alone or behind would finalise a chain that it must later abandon. */
+  /**
+   * A node that is alone or behind would finalise a chain that it must later abandon, so it mines
+   * half the depth and waits.
+   */
   #isCutOff(): boolean {
-    const { relay, chain } = this.#mined;
+    const { relay, chain, tree } = this.#mined;
     const { validators } = chain.validators;
     const isSole = validators.every(({ address }) =>
       equalBytes(address, this.#context.self.address),
     );
-    return !isSole && !relay.peers.some((peer) => relay.isLevelWith(peer));
+    const lead = BigInt(this.#context.params.finality_depth >> 1);
+    const { levelHeight } = relay;
+    return !isSole && (levelHeight === undefined || tree.tip.height >= levelHeight + lead);
   }
 
   #finalise(block: MinedBlock, confirming: readonly MinedHeader[]): void {

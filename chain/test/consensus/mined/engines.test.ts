@@ -27,12 +27,14 @@ describe("pow", () => {
   });
 
   it("heals a partition by reorganisation, and returns the orphaned transactions", () => {
-    const network = new MiningNetwork(pow, { finality_depth: 4 });
+    const network = new MiningNetwork(pow, { finality_depth: 6 });
     const [alone] = network.nodes;
+    reach(network, 2);
+    const { length } = alone.final;
     network.connect([1, 2, 3]);
     alone.mempool.push(tx);
-    network.runUntil(() => holds(alone) && network.nodes[1].final.length > 12);
-    assert.deepEqual([alone.final.length, alone.tentative.length], [0, 3], "never final alone");
+    network.runUntil(() => holds(alone) && network.nodes[1].final.length > 24);
+    assert.ok(alone.final.length <= length + 3, "it mines half the depth alone");
     network.connect([0, 1, 2, 3]);
     network.runUntil(() => network.nodes.every((node) => timesExecuted(node) === 1));
     assert.deepEqual(alone.returned, [tx]);
