@@ -30,7 +30,7 @@ describe("mined blocks", () => {
     ["MINED_TARGET", { target: origin.nextTarget * 2n }],
     ["MINED_TIME", { afterMs: 0 }],
     ["MINED_ANCHOR", { anchor: { height: 1n, appHash: new Uint8Array(32) } }],
-  ]) {
+  ] as const) {
     it(`refuses a header with ${rule}`, () => {
       assert.deepEqual(aTree().add(aMinedBlock(origin, changes)), { kind: "invalid", rule });
     });

@@ -10,7 +10,8 @@ import { pow } from "../../../src/consensus/pow/pow.ts";
 import { MiningNetwork } from "./mining-network.ts";
 
 const tx = Uint8Array.of(7);
-const holds = ({ tentative }) => tentative.some(({ txKeys }) => txKeys.includes(txKey(tx)));
+const holds = ({ tentative }): boolean =>
+  tentative.some(({ txKeys }) => txKeys.includes(txKey(tx)));
 const timesExecuted = ({ final }) => final.flatMap(({ block }) => block.txs).length;
 const headerOf = ({ certificate }) => decodeMinedHeader(decodeCertificate(certificate).header);
 const reach = (network, height) =>
@@ -70,7 +71,7 @@ describe("pow-pos", () => {
     assert.equal(final.length, length);
     network.connect([0, 1, 2, 3]);
     reach(network, length + 6);
-    assert.ok(final.every((each) => headerOf(each) !== undefined));
+    assert.equal(final.map(headerOf).indexOf(undefined), -1);
     assert.equal(network.forks, 1);
   });
 });
@@ -90,7 +91,9 @@ describe("pos-pow", () => {
     for (const stopped of network.nodes.slice(2)) stopped.start();
     network.connect([0, 1, 2, 3]);
     reach(network, before + mined + 6);
-    assert.ok(node.final.slice(before, before + mined).every((each) => headerOf(each)));
+    assert.ok(
+      node.final.slice(before, before + mined).every((each) => headerOf(each) !== undefined),
+    );
     assert.equal(headerOf(node.final.at(-1)), undefined, "validators build blocks again");
     assert.deepEqual([node.returned, timesExecuted(node), network.forks], [[], 1, 1]);
   });

@@ -28,8 +28,8 @@ class MiningNode {
   records = [];
   halted;
   engine;
-  #network;
-  #timers = new Map();
+  readonly #network;
+  readonly #timers = new Map();
 
   constructor(network, index) {
     this.#network = network;
@@ -80,7 +80,7 @@ class MiningNode {
     for (const answer of answers) this.step(answer);
   }
 
-  #handlers = {
+  readonly #handlers = {
     send: ({ peers, bytes }) => this.#network.send(this, { peers, bytes }),
     broadcast: ({ bytes }) => this.#network.send(this, { peers: ["0", "1", "2", "3"], bytes }),
     append: ({ record }) => void this.records.push(record),
@@ -89,7 +89,7 @@ class MiningNode {
     mine: ({ job }) => this.#mine(job),
     "reap-txs": ({ except }) => ({
       kind: "txs-reaped",
-      txs: this.mempool.filter((tx) => !except.has(txKey(tx))),
+      txs: this.mempool.filter((tx) => except.has(txKey(tx)) === false),
     }),
     "return-txs": ({ txs }) => void this.returned.push(...txs),
     "build-block": () => this.#derive({ txs: this.mempool }),
@@ -142,7 +142,7 @@ class MiningNode {
 
   #apply({ block, blockId, certificate }) {
     this.final.push({ block, blockId, certificate });
-    this.mempool = this.mempool.filter((tx) => !block.txs.some((each) => equalBytes(each, tx)));
+    this.mempool = this.mempool.filter((tx) => block.txs.every((each) => !equalBytes(each, tx)));
     this.chain = {
       ...this.chain,
       height: block.header.height + 1n,
@@ -160,7 +160,7 @@ export class MiningNetwork {
   prng = createPrng(1);
   validators = someValidators();
   nodes = [0, 1, 2, 3].map((index) => new MiningNode(this, index));
-  #links = new Set();
+  readonly #links = new Set();
 
   constructor(definition, params = {}) {
     this.definition = definition;
@@ -174,7 +174,7 @@ export class MiningNetwork {
   }
 
   /** Nodes of one group are linked, and no others. */
-  connect(...groups) {
+  connect(...groups: number[][]) {
     for (const one of this.nodes) {
       for (const { index } of this.nodes.filter((other) => other !== one)) {
         const link = `${one.index}>${index}`;
@@ -194,9 +194,9 @@ export class MiningNetwork {
   }
 
   /** With block sync, once a second. */
-  runUntil(isMet) {
+  runUntil(isMet: () => boolean) {
     for (let seconds = 0; !isMet(); seconds++) {
-      if (seconds === 200) throw new Error(`never: ${isMet}`);
+      if (seconds === 200) throw new Error(`never: ${String(isMet)}`);
       this.queue.runUntil(this.queue.nowMs + 1000, isMet);
       for (const node of this.nodes) this.#sync(node);
     }
