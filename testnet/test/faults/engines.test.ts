@@ -12,6 +12,7 @@ const engines = [
   ...sized({ short: [], long: [{ name: "tendermint", clusters: 4, params: [] }] }),
   { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
   { name: "raft", clusters: 3, params: [] },
+  { name: "pow", clusters: 3, params: [] },
   { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },
 ];
 
