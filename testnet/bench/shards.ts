@@ -17,7 +17,7 @@ import {
 import { Session } from "#processes";
 import type { Figure } from "./measure.ts";
 
-const writes = process.argv.includes("--small") ? 3_000 : 120_000;
+const writes = process.argv.includes("--small") ? 3_000 : 90_000;
 const [prefixes, writersPerShard, basePort] = [6, 64, 36_656];
 const value = new Uint8Array(256);
 const microsPerTick = 10_000;

@@ -48,7 +48,10 @@ describe("shards", () => {
         loads.map(({ prefixes }) => prefixes.map(({ keys }) => keys)),
         [[1], [2], []],
       );
-      assert.ok(sites.every(({ status }) => status === undefined));
+      assert.deepEqual(
+        sites.flatMap(({ status }) => status ?? []),
+        [],
+      );
     }),
   );
 

@@ -8,6 +8,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { dataMethods, DataNode, shardMethods } from "@pyralog/wallet-cli/client";
 import { RegisterHistory } from "#checkers";
 import { controlPath, sendOrder, Session } from "#processes";
+import { connectData } from "../../../../wallet-cli/src/library/data.ts";
 import { portOf } from "../../e2e/port-of.ts";
 
 const prefix = bytesFromText("/p/");
@@ -26,7 +27,7 @@ async function ask({ etcd: address }, [method, request]) {
 async function until(attempt) {
   for (;;) {
     const value = await attempt();
-    if (value) return value;
+    if (value !== undefined && value !== false) return value;
     await sleep(20);
   }
 }
@@ -34,21 +35,21 @@ async function until(attempt) {
 function use(history, { node, key, value }) {
   return history.record({ key, value }, async () => {
     if (value !== undefined) {
-      return (
-        (await ask(node, [
-          dataMethods.put,
-          { key: bytesFromText(key), value: bytesFromText(value) },
-        ])) && ""
-      );
+      const request = { key: bytesFromText(key), value: bytesFromText(value) };
+      return (await ask(node, [dataMethods.put, request])) === undefined ? undefined : "";
     }
     const read = await ask(node, [dataMethods.range, { key: bytesFromText(key) }]);
-    return read && textFromBytes((read.kvs[0] ?? etcd.keyValueWire.empty()).value);
+    return read === undefined
+      ? undefined
+      : textFromBytes((read.kvs[0] ?? etcd.keyValueWire.empty()).value);
   });
 }
 
 async function leaderOf(nodes) {
   const statuses = await Promise.all(nodes.map((node) => ask(node, [dataMethods.status, {}])));
-  return nodes[statuses.findIndex((status) => status && status.leader === status.header.memberId)];
+  return nodes[
+    statuses.findIndex((status) => status !== undefined && status.leader === status.header.memberId)
+  ];
 }
 
 describe("two shards of three nodes", function () {
@@ -110,5 +111,26 @@ describe("two shards of three nodes", function () {
     }
     for (const key of keys) await until(() => use(history, { node: root.nodes[0], key }));
     history.check();
+  });
+
+  it("are followed by a client that routes directly", async () => {
+    const {
+      clusters: [root],
+      shards: [other],
+    } = session.network();
+    const data = await connectData({ endpoints: [root.nodes[0].etcd] });
+    try {
+      await data.put("/q/a", "1");
+      assert.equal(data.endpointOf("/q/a"), root.nodes[0].etcd);
+      await until(() =>
+        ask(root.nodes[0], [shardMethods.move, { prefix: bytesFromText("/q/"), shard: "s1" }]),
+      );
+      await until(() =>
+        other.nodes.some((node) => data.endpointOf("/q/a") === `http://${node.etcd}`),
+      );
+      assert.equal(await data.get("/q/a"), "1");
+    } finally {
+      data.close();
+    }
   });
 });

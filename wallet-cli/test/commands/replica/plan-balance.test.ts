@@ -16,7 +16,7 @@ function planned(...shards) {
     isReachable: true,
     prefixes,
   }));
-  return planBalance(loads).map((move) => `${move.load.prefix} ${move.to}`);
+  return planBalance(loads).map((move) => `${String(move.load.prefix)} ${move.to}`);
 }
 
 describe("planBalance", () => {

@@ -71,8 +71,6 @@ class ShardsRun {
     await Promise.all(clients);
     for (const key of keys) await this.#until("a last read", () => this.#use(owner, { key }));
     this.history.check();
-    const hasKeys = (site: Site): boolean =>
-      site.running.some((name) => site.member(name).machine.first(everything) !== undefined);
     const isClean = (): boolean => sites.every((site) => site === owner || !hasKeys(site));
     await this.#until("old copies are dropped", () => Promise.resolve(isClean()));
   }
@@ -153,4 +151,8 @@ const everything = {
 
 function isLeader(member: ClusterMember): boolean {
   return member.status().leader === member.header().memberId;
+}
+
+function hasKeys(site: Site): boolean {
+  return site.running.some((name) => site.member(name).machine.first(everything) !== undefined);
 }
