@@ -142,7 +142,8 @@ class MiningNode {
 
   #apply({ block, blockId, certificate }) {
     this.final.push({ block, blockId, certificate });
-    this.mempool = this.mempool.filter((tx) => block.txs.every((each) => !equalBytes(each, tx)));
+    const executed = new Set(block.txs.map(txKey));
+    this.mempool = this.mempool.filter((tx) => !executed.has(txKey(tx)));
     this.chain = {
       ...this.chain,
       height: block.header.height + 1n,
