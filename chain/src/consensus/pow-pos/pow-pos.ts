@@ -2,7 +2,13 @@
 import type { EngineDefinition } from "../engine/engine.ts";
 import { Hybrid, hybridParameters } from "../hybrid/hybrid.ts";
 
-export const powPos: EngineDefinition<keyof typeof hybridParameters> = {
-  parameters: hybridParameters,
+const parameters = {
+  ...hybridParameters,
+  // Local blocks come faster than validators finalise them while one of them is down.
+  tentative_blocks: { ...hybridParameters.tentative_blocks, local: 3 },
+};
+
+export const powPos: EngineDefinition<keyof typeof parameters> = {
+  parameters,
   create: (context) => new Hybrid(context, {}),
 };
