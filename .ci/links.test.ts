@@ -21,6 +21,7 @@ interface Place {
 const fencePattern = /^ *(`{3,})[^]*?^ *\1$/gm;
 const codePattern = /`([^`\n]+)`/g;
 const linkPattern = /\]\(([^)\s]+)(?: "[^"]*")?\)|^\[[^\]]+\]: (\S+)/gm;
+const conflictPattern = /^<{7} /m;
 /** Installed, built or written by a run. */
 const generated = new Set([".bin", ".git", ".pyralog", "coverage", "dist", "node_modules"]);
 
@@ -33,6 +34,7 @@ function* brokenIn(page: string, repository: Repository): Generator<string> {
   for (const [, span = ""] of text.matchAll(codePattern)) {
     if (isMissingPath(span, { page, repository })) yield `${page}: no such path ${span}`;
   }
+  if (conflictPattern.test(text)) yield `${page}: unresolved merge conflict`;
 }
 
 function resolves(link: string, { page, repository }: Place): boolean {
@@ -110,6 +112,12 @@ describe("the Markdown files", () => {
       "`node/main.ts` `node/*.ts` `node/NAME.ts` `config/app.toml`\n```\n[e](gone.md)\n```",
     ];
     assert.deepEqual(check(text.join("\n")), []);
+  });
+
+  it("may not hold a merge conflict", () => {
+    assert.deepEqual(check("a\n<<<<<<< HEAD\nb\n=======\nc\n>>>>>>> other\n"), [
+      "docs/a.md: unresolved merge conflict",
+    ]);
   });
 
   it("may not link to a missing file or heading, or name a missing path", () => {
