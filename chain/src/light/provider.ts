@@ -78,6 +78,18 @@ export function* fetchSignedHeader(
   throw invalidAnswer(server, `header ${signed.header.height} instead of ${height}`);
 }
 
+/**
+ * The name of the consensus engine, for a message; undefined if the server gives none.
+ * @yields the call
+ */
+export function* fetchEngineName(server: string): LightWork<string | undefined> {
+  const answer = yield { kind: "call", server, method: "status", params: {} };
+  if (answer?.kind !== "ok") return undefined;
+  const status = new JsonNode(answer.value);
+  const name = attempt(() => status.get("node_info").get("other").get("consensus").text());
+  return name.kind === "ok" && /^[a-z-]{1,32}$/.test(name.value) ? name.value : undefined;
+}
+
 export function* fetchLightBlock(server: string, height: Height | "latest"): LightWork<LightBlock> {
   const signed = yield* fetchSignedHeader(server, height);
   return { ...signed, validators: yield* fetchValidators(server, signed.header.height) };

@@ -13,7 +13,13 @@ import {
   type Time,
 } from "#types";
 import { LightError } from "./light-error.ts";
-import { fetchHeaders, fetchLightBlock, type LightBlock, type LightWork } from "./provider.ts";
+import {
+  fetchEngineName,
+  fetchHeaders,
+  fetchLightBlock,
+  type LightBlock,
+  type LightWork,
+} from "./provider.ts";
 import type { Trust } from "./trust.ts";
 import { verifyBackwards, verifyHeader, verifyKnown, type TrustLevel } from "./verify-header.ts";
 
@@ -82,7 +88,18 @@ export class Verifier {
       const message = `the trusted block belongs to the chain ${found}, not to ${chainId}`;
       throw new LightError({ code: "CHAIN_ID", message, facts: { found } });
     }
+    if (block.commit.certificate !== undefined) yield* this.#refuseEngine();
     this.#accept(block, verifyKnown(block, this.#options.crypto));
+  }
+
+  *#refuseEngine(): LightWork<never> {
+    const name = yield* fetchEngineName(this.#server);
+    const engine = name === undefined ? "a consensus engine" : `the consensus engine ${name}`;
+    const message =
+      `${this.#server} runs ${engine}, which does not support the light client: its blocks ` +
+      "carry no signed commits; that needs tendermint or pos. To verify this chain, run a node " +
+      "that replays it, made with `pyralogd init --genesis FILE`";
+    throw new LightError({ code: "ENGINE_UNSUPPORTED", message });
   }
 
   #requireUnexpired({ height, time }: Header): void {

@@ -224,3 +224,32 @@ describe("the light client", () => {
     ]);
   });
 });
+
+describe("the light client on a chain whose blocks have certificates", () => {
+  const chain = steady.map((block) => ({
+    ...block,
+    commit: { ...block.commit, signatures: [], certificate: Uint8Array.of(1) },
+  }));
+  const reporting = (status: LightAnswer): Case => ({
+    chain,
+    servers: [(call) => (call.method === "status" ? status : serverOf(chain)(call))],
+  });
+
+  it("names the engine and the feature, and does not advise another server", () => {
+    const status = ok({ node_info: { other: { consensus: "pow-pos" } } });
+    assert.throws(() => verify(5, reporting(status)), {
+      code: "ENGINE_UNSUPPORTED",
+      message: /^0 runs the consensus engine pow-pos, which .* light client: .*--genesis FILE`$/,
+    });
+  });
+
+  it("refuses without the name if the server gives no usable one", () => {
+    const escape = ok({ node_info: { other: { consensus: "\u001B[2J" } } });
+    for (const status of [refused("down"), ok({}), ok(null), escape]) {
+      assert.throws(() => verify(5, reporting(status)), {
+        code: "ENGINE_UNSUPPORTED",
+        message: /^0 runs a consensus engine, which/,
+      });
+    }
+  });
+});
