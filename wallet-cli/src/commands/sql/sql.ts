@@ -21,6 +21,7 @@ export async function runSql(context: Context, words: SqlWords): Promise<void> {
   const request = { query, revisions: words.revisions?.split(",").map(revisionFrom) ?? [] };
   const response = await onNode(context, {
     place: words,
+    needs: "read on the whole of each prefix in records(…)",
     work: (node) => querySql((method) => node.call(method, request)),
   });
   const result = {

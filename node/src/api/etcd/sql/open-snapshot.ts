@@ -37,7 +37,7 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
   for (const range of ranges) handler.assertPermitted({ range: requestOf(range) }, caller);
   const pieces = ranges.map((range) => piecesOf(handler, range));
   const samples = [...new Map(pieces.flat().map((piece) => [piece.home.id, piece])).values()];
-  const chosen = chosenRevisions(asked.revisions, samples);
+  const chosen = chosenRevisions(withRootRenamed(handler, asked.revisions), samples);
   const local = samples.find(({ home }) => home.id === "");
   const localRevision = chosen.get(local?.home.name ?? "") ?? 0n;
   // This refuses a revision from before the keys moved here.
@@ -100,6 +100,15 @@ function homeOf({ backend }: ClusterHandler, range: KeyRange): Home {
   const name =
     home === undefined || home.id === shards.state.map.shards[0]?.id ? "root" : home.name;
   return { id: route.kind === "forward" ? route.home.id : "", name };
+}
+
+/** Results say `root` for the shard that `shard list` shows under its cluster's name. */
+function withRootRenamed(
+  { backend }: ClusterHandler,
+  revisions: readonly etcd.ShardRevision[],
+): readonly etcd.ShardRevision[] {
+  const [root] = backend.machine.replicas.routes.shards.state.map.shards;
+  return revisions.map((one) => (one.shard === root?.name ? { ...one, shard: "root" } : one));
 }
 
 /** By the name of the shard. */

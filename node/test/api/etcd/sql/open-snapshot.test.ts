@@ -58,4 +58,23 @@ describe("the snapshot of a query", () => {
       await assert.rejects(open(c1, unnamed), { message: /reads the shards root, c0/ });
     }),
   );
+
+  it(
+    "takes the root shard's revision under `root` and under its cluster's name",
+    federated(async ({ c0, c1 }) => {
+      const { header } = await c0.put("/a=old");
+      await c0.put("/a=new");
+      await c1.replicator.sharding.join("c0");
+      const added = { shard: "c1", prefix: new Uint8Array(), sampleMs: 0 };
+      await c0.replicator.sharding.administer("add", added);
+      const at = (...shards) => {
+        const revisions = shards.map((shard) => ({ shard, revision: header.revision }));
+        return open(c0, { prefixes: ["/a"], revisions });
+      };
+      for (const name of ["root", "c0"]) {
+        assert.deepEqual(await records(await at(name), 0), ["/a=old"]);
+      }
+      await assert.rejects(at("root", "c0"), { message: /at most one revision/ });
+    }),
+  );
 });
