@@ -14,6 +14,13 @@ const engines = [
   { name: "raft", clusters: 3, params: [] },
   { name: "pow", clusters: 3, params: [] },
   { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },
+  ...sized({
+    short: [],
+    long: [
+      { name: "pos-pow", clusters: 4, params: [] },
+      { name: "pow-pos", clusters: 4, params: [] },
+    ],
+  }),
 ];
 
 for (const { name, clusters, params } of engines) {
