@@ -205,11 +205,12 @@ function thawWithParent(pid: number): ChildProcess {
   return helper;
 }
 
-/** Settings of whoever runs the network must not reach into its nodes. */
 function environment(file: string): NodeJS.ProcessEnv {
-  return Object.fromEntries(
-    Object.entries(nodeEnvironment({ isLasting: true, file })).filter(
-      ([name]) => !/^(?:PYRALOG_|npm_)/.test(name),
-    ),
-  );
+  const variables = Object.entries(nodeEnvironment({ isLasting: true, file }));
+  return Object.fromEntries(variables.filter(([name]) => isInherited(name)));
+}
+
+/** Settings of whoever runs the network must not reach into its nodes, except those of stamps. */
+export function isInherited(name: string): boolean {
+  return /^PYRALOG_(?:RPC|EXPLORER_FAUCET)_STAMP_/.test(name) || !/^(?:PYRALOG_|npm_)/.test(name);
 }
