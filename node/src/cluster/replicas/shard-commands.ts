@@ -4,12 +4,12 @@
  */
 import { emptyBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, endless } from "#cluster/mvcc";
-import type { ShardCommand } from "./commands.ts";
+import { ClusterError, deleteKey, endless } from "#cluster/mvcc";
+import type { Configure, ShardCommand } from "./commands.ts";
 import { configure, remove } from "./configure.ts";
-import type { Context } from "./context.ts";
+import { eachKey, type Context } from "./context.ts";
 import { dropCopy } from "./promotion.ts";
-import type { Replica } from "./replica.ts";
+import { rangeOfPrefix, type Replica } from "./replica.ts";
 import { shardStateWire, type ShardState } from "./shards.ts";
 
 type Refusal = ClusterError | undefined;
@@ -93,9 +93,25 @@ function* beginMove(context: Context, { prefix, from, to }: etcd.ShardMove): Wor
   const command = { request, self, home, peers: [peer], learned: undefined, hasPeerCopy: false };
   const error =
     context.routes.get(prefix) === undefined
-      ? yield* configure(context, command)
+      ? yield* configureMove(context, command)
       : new ClusterError("REPLICA_CONFLICT", "it is replicated; run replica remove first");
   save(context, error === undefined ? { moving: prefix } : { failure: error.message });
+}
+
+/**
+ * A shard that was restored from before a prefix left it still has those keys. No request reaches
+ * them, so nobody else could delete them when the prefix comes back.
+ * @yields between batches of keys
+ */
+function* configureMove(context: Context, command: Configure): Work<Refusal> {
+  const error = yield* configure(context, command);
+  if (error?.code !== "REPLICA_NOT_EMPTY") return error;
+  yield* eachKey(context, {
+    range: rangeOfPrefix(latin1FromBytes(command.request.prefix)),
+    visit: ({ history }) => deleteKey(context.keyspace, history),
+  });
+  context.endRevision();
+  return yield* configure(context, command);
 }
 
 function* endMove(context: Context, replica: Replica): Work<void> {

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { federated, keyOf, putOf, puts } from "./a-federation.ts";
+import { shardCommandWire } from "#cluster/replicas";
+import { federated, keyOf, prefix, putOf, puts } from "./a-federation.ts";
 
-function ask(site, [action, shard = "", prefix = ""]) {
+function ask(site, [action, shard = "", moved = ""]) {
   return site.replicator.sharding.administer(action, {
     shard,
-    prefix: bytesFromText(prefix),
+    prefix: bytesFromText(moved),
     sampleMs: 0,
   });
 }
@@ -104,6 +105,26 @@ describe("shards", () => {
       await c0.delete("b");
       await ask(c0, ["move", "c2", "/p/"]);
       assert.deepEqual(await c1.records(), ["a=1"]);
+    }),
+  );
+
+  it(
+    "replace the keys that a restored shard still has of a prefix that moves back",
+    federated(async ({ c0, c1, until }) => {
+      await c0.put("a=stale");
+      await c0.put("deleted=stale");
+      await c0.put("/other=kept");
+      await c1.replicator.sharding.join("c0");
+      await ask(c0, ["add", "c1"]);
+      // A restored root copies the newer map, and has not seen the move.
+      const { self, map: old } = c0.replicator.sharding.described;
+      const map = { ...old, version: old.version + 5, assignments: [{ prefix, shard: "id-c1" }] };
+      await c0.command({ shard: { ...shardCommandWire.empty(), self, map, isCopy: true } });
+      await until(() => c1.replicator.sharding.described.map.version >= map.version);
+      await c0.put("a=live");
+      await ask(c0, ["move", "c0", "/p/"]);
+      assert.deepEqual(await c0.records(), ["a=live"]);
+      assert.deepEqual((await c0.get("/other")).value, bytesFromText("kept"));
     }),
   );
 
