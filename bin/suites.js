@@ -39,7 +39,8 @@ export const checks = [
 /** Folders of `testnet/test` whose tests open sockets or start processes. */
 const real = ["network", "e2e", "processes", "faults", "judge"];
 /** These start first: one makes the proving key for the shared network, the others take long. */
-const early = /\/(?:prover\/prover|faults\/(?:governance|install|old-home))\.test\.ts$/;
+const early =
+  /\/(?:prover\/prover|faults\/(?:cluster|crashes|install|local-network|old-home)|judge\/(?:cometbft|explorer))\.test\.ts$/;
 
 /** @type {Readonly<Record<string, () => Lanes>>} */
 export const suites = {
@@ -57,11 +58,11 @@ export const suites = {
     const answers = mocha("node/test/api/ethereum/*.test.ts", ...withoutVectors);
     const hasVectors = process.env["PYRALOG_VECTORS"] !== undefined;
     return [
-      [mocha(...testsIn("judge"), ...sideBySide(2))],
+      [mocha(...withoutLong(testsIn("judge")), ...sideBySide(2))],
       [mocha(...testsWithVectors(), `--fgrep=${vectorsTag}`), ...(hasVectors ? [answers] : [])],
     ];
   },
-  faults: () => [[mocha(...testsIn("faults"), ...sideBySide(3))]],
+  faults: () => [[mocha(...withoutLong(testsIn("faults")), ...sideBySide(3))]],
 };
 
 /**
@@ -92,6 +93,16 @@ function allTests() {
 function testsIn(...folders) {
   return allTests().filter((path) =>
     folders.some((name) => path.startsWith(`testnet/test/${name}/`)),
+  );
+}
+
+/**
+ * Leaves out the files that say `Long form only`, which `npm run soak -- long` runs.
+ * @param {readonly string[]} paths
+ */
+function withoutLong(paths) {
+  return paths.filter(
+    (path) => !readFileSync(new URL(path, root), "utf8").includes("// Long form only"),
   );
 }
 

@@ -1,4 +1,5 @@
 /** Nodes of two clusters that die at each step of transactions across both, and start again. */
+// Long form only. Its short form: across-kills.test.ts, and the cross-cluster simulator.
 import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";

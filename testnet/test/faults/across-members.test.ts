@@ -1,4 +1,5 @@
 /** A cluster of three machines, of which one validates: whichever leads answers the chain. */
+// Long form only. Its short form: across-kills.test.ts, and the cross-cluster simulator.
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";

@@ -1,4 +1,5 @@
 /** One cluster loses its agent key, finds it, rotates it, and moves to an exported genesis. */
+// Long form only. Its short form: across-kills.test.ts, and node/test/federation.
 import assert from "node:assert/strict";
 import { spawn, spawnSync, type ChildProcess } from "node:child_process";
 import { once } from "node:events";

@@ -7,21 +7,18 @@ import { Sale, unit } from "../e2e/a-sale.ts";
 import { sized } from "../../../chain/test/sized.ts";
 
 /** `clusters` is the fewest that can lose one; the sale needs two that run. */
-const engines = [
-  // Other tests of this suite do the same under Tendermint.
-  ...sized({ short: [], long: [{ name: "tendermint", clusters: 4, params: [] }] }),
-  { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
+const short = [
   { name: "raft", clusters: 3, params: [] },
   { name: "pow", clusters: 3, params: [] },
-  { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },
-  ...sized({
-    short: [],
-    long: [
-      { name: "pos-pow", clusters: 4, params: [] },
-      { name: "pow-pos", clusters: 4, params: [] },
-    ],
-  }),
 ];
+const others = [
+  { name: "tendermint", clusters: 4, params: [] },
+  { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
+  { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },
+  { name: "pos-pow", clusters: 4, params: [] },
+  { name: "pow-pos", clusters: 4, params: [] },
+];
+const engines = sized({ short, long: [...short, ...others] });
 
 for (const { name, clusters, params } of engines) {
   describe(`a local network under ${name}, with one node killed`, function () {

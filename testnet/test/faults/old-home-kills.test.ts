@@ -1,4 +1,5 @@
 /** A home of the first release: its tables are LevelDB's, and are carried over when it starts. */
+// Long form only. Its short form: old-home.test.ts.
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";

@@ -1,4 +1,5 @@
 /** Seven validators that know two neighbours each. */
+// Long form only. Its short form: the tests of gossip in chain/test.
 import { after, before, describe, it } from "mocha";
 import { Fleet, Ring } from "@pyralog/testnet/scenarios";
 import { aHome, removeHome } from "../e2e/a-local-network.ts";

@@ -1,4 +1,5 @@
 /** `npm start -- --data-engine etcd`, without a chain. */
+// Long form only. Its short form: etcd-engine.test.ts.
 import assert from "node:assert/strict";
 import { delimiter, dirname } from "node:path";
 import { after, before, describe, it } from "mocha";

@@ -11,7 +11,7 @@ const root = fileURLToPath(new URL("../../../../", import.meta.url));
 
 export async function soakLong({ say }: SoakOptions): Promise<SoakReport> {
   const files = globSync("*/test/**/*.test.ts", { cwd: root }).filter((path) =>
-    readFileSync(join(root, path), "utf8").includes('/sized.ts";'),
+    /\/sized\.ts";|\/\/ Long form only/.test(readFileSync(join(root, path), "utf8")),
   );
   const mocha = ["node_modules/mocha/bin/mocha.js", "--parallel", "--jobs=2"];
   const child = spawn(process.execPath, [...mocha, ...files], {
