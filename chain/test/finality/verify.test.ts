@@ -36,7 +36,7 @@ function aCertificate(bits = 0b0111, powers = [1n, 1n, 1n, 1n]): Certificate {
   }));
   const headerHash = new Uint8Array(32).fill(7);
   const unsigned = { chainId, height: 50n, headerHash, signers, nextSigners: signers };
-  const signing = keys.filter((_, index) => (bits >> index) & 1);
+  const signing = keys.filter((_, index) => ((bits >> index) & 1) === 1);
   const signature = nativeBls.aggregate(signing.map((key) => key.sign(messageOf(unsigned))));
   return { ...unsigned, bitmap: Uint8Array.of(bits), signature };
 }
@@ -53,6 +53,9 @@ function withLast(certificate: Certificate, change: object): Certificate {
   const signers = certificate.signers.map((one, at) => (at === 3 ? { ...one, ...change } : one));
   return { ...certificate, signers };
 }
+
+const infinity = (length: number): Uint8Array =>
+  Uint8Array.from({ length }, (_, index) => (index === 0 ? 0xc0 : 0));
 
 describe("a finality certificate", () => {
   const trusted = { signersHash: hashSigners(aCertificate().signers) };
@@ -71,7 +74,9 @@ describe("a finality certificate", () => {
     const powers = fc.array(power, { minLength: 4, maxLength: 4 });
     const property = fc.property(fc.integer({ min: 1, max: 15 }), powers, (bits, all) => {
       const certificate = aCertificate(bits, all);
-      const balance = all.reduce((sum, one, at) => sum + ((bits >> at) & 1 ? one : -2n * one), 0n);
+      const balance = all
+        .map((one, at) => (((bits >> at) & 1) === 1 ? one : -2n * one))
+        .reduce((sum, one) => sum + one);
       const got = verdict(certificate, { signersHash: hashSigners(certificate.signers) });
       assert.equal(got, balance > 0n ? "ok" : "CERTIFICATE_QUORUM");
     });
@@ -120,8 +125,6 @@ describe("a finality certificate", () => {
   });
 
   it("is never valid for the point at infinity, in either library", () => {
-    const infinity = (length: number): Uint8Array =>
-      Uint8Array.from({ length }, (_, index) => (index === 0 ? 0xc0 : 0));
     const claim = { publicKeys: [infinity(48)], message: emptyBytes, signature: infinity(96) };
     assert.equal(nativeBls.verify(claim), false);
     assert.equal(createNobleVerifier(bls12_381).verify(claim), false);

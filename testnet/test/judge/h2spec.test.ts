@@ -15,7 +15,7 @@ const note = isMissing ? " (skipped: no h2spec; run testnet/tools/install-progra
 function h2spec(flags: readonly string[]): Promise<string> {
   return new Promise((resolve) => {
     execFile(program, ["--strict", "--timeout=10", ...flags], (error, output) => {
-      resolve(output === "" ? String(error) : output);
+      resolve(output === "" ? String(error?.message) : output);
     });
   });
 }

@@ -33,14 +33,15 @@ export function localEndpoints(home: string): ReadonlyMap<string, string> {
   return new Map(pairs);
 }
 
+const listAt = (value: unknown, name: string): readonly unknown[] => {
+  const list = at(value, [name]);
+  return Array.isArray(list) ? list : [];
+};
+
 /** Every node with a data port, cluster by cluster. */
 export function localNodes(
   home: string,
 ): readonly { readonly cluster: string; readonly etcd: string; readonly rpc: string }[] {
-  const listAt = (value: unknown, name: string): readonly unknown[] => {
-    const list = at(value, [name]);
-    return Array.isArray(list) ? list : [];
-  };
   return listAt(networkIn(home), "clusters").flatMap((cluster) =>
     listAt(cluster, "nodes").flatMap((node) => {
       const [name, etcd, rpc] = [at(cluster, ["name"]), at(node, ["etcd"]), at(node, ["rpc"])];

@@ -5,7 +5,7 @@ import { decodeMinedHeader, encodeFields, withNonce } from "../../../src/consens
 import { genesisTip, tipAfter } from "../../../src/consensus/mined/rules.ts";
 import { aKey, chainId, genesisTime } from "../some-validators.ts";
 
-export const rules = {
+const rules = {
   block_ms: 1000,
   retarget_blocks: 8,
   difficulty: 8,

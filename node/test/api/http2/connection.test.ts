@@ -74,6 +74,14 @@ function assertFlood(answer: readonly Frame[], reason: RegExp): void {
   assert.match(Buffer.from(payload).toString(), reason);
 }
 
+const block = (count: number, bytes: number): Frame[] => [
+  aFrame("headers", { streamId: 1 }),
+  ...times(count, () => aFrame("continuation", { streamId: 1, payload: new Uint8Array(bytes) })),
+];
+
+const refused = (streamId: number): Frame =>
+  aFrame("reset", { streamId, payload: uint32Bytes(errorCode.refusedStream) });
+
 describe("an HTTP/2 connection", () => {
   it("reads the same request however its bytes are split", () => {
     const body = Uint8Array.from({ length: 40 }, (_, index) => index);
@@ -166,12 +174,6 @@ describe("an HTTP/2 connection", () => {
   });
 
   it("ends on a header block of too many frames or bytes", () => {
-    const block = (count: number, bytes: number): Frame[] => [
-      aFrame("headers", { streamId: 1 }),
-      ...times(count, () =>
-        aFrame("continuation", { streamId: 1, payload: new Uint8Array(bytes) }),
-      ),
-    ];
     assert.deepEqual(new Client().send(block(limits.continuationsMax, 1024)), []);
     assertFlood(new Client().send(block(limits.continuationsMax + 1, 0)), /CONTINUATION/);
     assertFlood(new Client().send(block(limits.continuationsMax, 1025)), /too large/);
@@ -219,8 +221,6 @@ describe("an HTTP/2 connection", () => {
   });
 
   it("refuses streams past the limit, and after it began to close", () => {
-    const refused = (streamId: number): Frame =>
-      aFrame("reset", { streamId, payload: uint32Bytes(errorCode.refusedStream) });
     const answer = new Client().send(times(limits.streamsMax + 1, open));
     assert.deepEqual(answer, [refused(2 * limits.streamsMax + 1)]);
     const client = new Client();

@@ -320,7 +320,6 @@ export class CrossClusterState {
     const isFull = this.#refusalOf({ ...etcd.internalRaftRequestWire.empty(), txn }) !== undefined;
     if (isFull) return no("space");
     if (!this.#isLockable(txn)) return no("replica");
-    const limits = part.replyKey.length > 0 ? height.answerLimits : undefined;
     const checked = {
       txn,
       account,
@@ -328,7 +327,7 @@ export class CrossClusterState {
       grants: this.grants,
       holds: this.#holds,
       keysLeft: height.accountKeysMax - this.#keysHeldBy(account),
-      readsBytesMax: limits?.readsBytesMax ?? readsBytesDefault,
+      readsBytesMax: readsBytesMaxOf(part, height),
     };
     const evaluation = this.#external?.evaluationOf(part.id);
     const judged = evaluation ? checkEvaluatedPart(checked, evaluation) : checkPart(checked);
@@ -373,4 +372,9 @@ function no(reason: string): Found {
 /** In the order of the numbers. */
 function nameOf(id: bigint): string {
   return partPrefix + id.toString(16).padStart(2 * numberBytes, "0");
+}
+
+function readsBytesMaxOf({ replyKey }: etcd.ChainPart, { answerLimits }: etcd.ChainHeight): number {
+  const limits = replyKey.length > 0 ? answerLimits : undefined;
+  return limits?.readsBytesMax ?? readsBytesDefault;
 }
