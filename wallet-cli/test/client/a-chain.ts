@@ -96,6 +96,8 @@ export class FakeChain implements Rpc {
     switch (method) {
       case "status":
         return this.#status();
+      case "tx_confirmations":
+        return { mines: false };
       case "net_info":
         return { n_peers: "3" };
       case "validators":

@@ -166,15 +166,18 @@ describe("pyralog shield", function () {
   it("finds notes and payments again from the keys alone, and from a damaged file", async () => {
     await deposit("5pyr");
     const to = await addressOf("bob");
-    await run((context) => sendShielded(context, { to, amount: "2pyr" }), { memo: "hi" });
+    await run((context) => sendShielded(context, { to, amount: "2pyr" }), { memo: "for the rent" });
     const before = await notesOf();
     const [payment] = JSON.parse(before).payments;
-    assert.deepEqual([payment.to, payment.amount, payment.memo], [to, String(2n * pyr), "hi"]);
+    assert.deepEqual(
+      [payment.to, payment.amount, payment.memo],
+      [to, String(2n * pyr), "for the rent"],
+    );
     const folder = join(wallet.home, "shield");
     for (const file of readdirSync(folder)) {
       const path = join(folder, file);
       assert.equal(statSync(path).mode & 0o777, 0o600);
-      assert.ok(!readFileSync(path).includes("hi"));
+      assert.ok(!readFileSync(path).includes("for the rent"));
       writeFileSync(path, readFileSync(path).subarray(1));
     }
     assert.equal(await notesOf(), before);
