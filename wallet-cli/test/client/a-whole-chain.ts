@@ -134,6 +134,8 @@ export class WholeChain implements Rpc {
         return this.#broadcast(bytesFromBase64(String(params["tx"])));
       case "tx":
         return this.#tx(hexFromBytes(bytesFromBase64(String(params["hash"]))).toUpperCase());
+      case "tx_confirmations":
+        return { mines: false };
       default:
         throw new Error(`nobody asks for ${method}`);
     }
