@@ -4,7 +4,7 @@ import type { Routes } from "./route.ts";
 /** The host comes from whoever asks, so it is escaped. Socket methods are listed as well. */
 export function endpointsPage(routes: Routes, host: string): string {
   // The page is CometBFT's, so it leaves out Pyralog's own methods.
-  const names = [...routes.keys()].filter((name) => !/^(?:rollup|finality|storage)_/.test(name));
+  const names = [...routes.keys()].filter((name) => routes.get(name)?.isOwn !== true);
   const links = names.toSorted().map((name) => {
     const query = (routes.get(name)?.names ?? []).map((argument) => `${argument}=_`).join("&");
     const link = escaped(`//${host}/${name}?`) + query;

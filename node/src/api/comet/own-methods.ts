@@ -22,7 +22,7 @@ export function ownMethods({ backend, sequencer, storage }: OwnServices): Routes
       ...confirmationMethods(backend),
       ...(sequencer === undefined ? {} : rollupMethods(sequencer)),
       ...(storage === undefined ? {} : storageMethods(storage)),
-    }),
+    }).map(([name, route]) => [name, { ...route, isOwn: true }]),
   );
 }
 

@@ -26,6 +26,8 @@ export interface Route {
   readonly socketOnly?: true;
   /** Calls of it that follow one another in a batch are asked without waiting for each answer. */
   readonly isJoined?: true;
+  /** CometBFT has no such method. */
+  readonly isOwn?: true;
   readonly bind: (take: Take) => Call;
 }
 
