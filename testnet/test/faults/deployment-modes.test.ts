@@ -1,4 +1,5 @@
 /** Runs the `sh` blocks of the guide to the three modes as they are written, under a writer. */
+// Long form only. Its short form: judge/replication.test.ts.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,4 +1,5 @@
 /** Real nodes that are told of one seed and of nothing else. */
+// Long form only. Its short form: node/test/federation/discovery.
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -7,11 +7,9 @@ import { Sale, unit } from "../e2e/a-sale.ts";
 import { sized } from "../../../chain/test/sized.ts";
 
 /** `clusters` is the fewest that can lose one; the sale needs two that run. */
-const short = [
-  { name: "raft", clusters: 3, params: [] },
-  { name: "pow", clusters: 3, params: [] },
-];
+const short = [{ name: "raft", clusters: 3, params: [] }];
 const others = [
+  { name: "pow", clusters: 3, params: [] },
   { name: "tendermint", clusters: 4, params: [] },
   { name: "pos", clusters: 4, params: ["epoch_blocks=2"] },
   { name: "pbft", clusters: 4, params: ["checkpoint_interval=4"] },

@@ -1,4 +1,5 @@
 /** One cluster of three machines that is the chain's only validator, as its operator sees it. */
+// Long form only. Its short form: the failover simulator.
 import assert from "node:assert/strict";
 import { spawnSync, type SpawnSyncReturns } from "node:child_process";
 import { copyFileSync, rmSync, writeFileSync } from "node:fs";

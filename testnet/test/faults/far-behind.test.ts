@@ -1,4 +1,5 @@
 /** A validator a thousand blocks behind, among liars; ten thousand are `npm run soak -- sync`. */
+// Long form only. Its short form: the late joiner of consensus/conformance.test.ts.
 import assert from "node:assert/strict";
 import { createHeight, encodeBlock, encodeCommit } from "@pyralog/chain/types";
 import { farBehind, Fleet, writeChain, type WrittenBlock } from "@pyralog/testnet/scenarios";

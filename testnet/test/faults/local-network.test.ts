@@ -7,6 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
 import { createRpc, fetchBlocks, fetchPeerCount, fetchStatus } from "@pyralog/wallet-cli/client";
 import { Session } from "@pyralog/testnet/processes";
+import { isLong } from "../../../chain/test/sized.ts";
 import { isPortFree } from "../../src/processes/ports.ts";
 import {
   aHome,
@@ -173,7 +174,10 @@ describe("npm start", function () {
   });
 });
 
-describe("npm start, from begin to end", function () {
+// Each of these starts a network of its own.
+if (isLong) describe("npm start, from begin to end", fromBeginToEnd);
+
+function fromBeginToEnd(this: Mocha.Suite): void {
   this.timeout(120_000);
   const homes: string[] = [];
 
@@ -294,7 +298,7 @@ describe("npm start, from begin to end", function () {
       taken.server.close();
     }
   });
-});
+}
 
 async function listening(): Promise<{ readonly server: Server; readonly port: number }> {
   const server = createServer();

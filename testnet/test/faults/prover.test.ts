@@ -1,4 +1,5 @@
 /** The prover's processes, on a circuit that is small enough to be built again and again. */
+// Long form only. Its short form: circuits/test/prover.
 import assert from "node:assert/strict";
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
