@@ -11,7 +11,8 @@ import { createSenders, genesisPatch } from "./network/senders.ts";
 import { signSendsFor } from "./network/sign-sends-for.ts";
 import { cpuMicrosOf } from "./network/usage.ts";
 
-const sendersCount = process.argv.includes("--small") ? 40 : 1_000;
+/** All transfers together fit CometBFT's default mempool of 5,000. */
+const sendersCount = process.argv.includes("--small") ? 40 : 250;
 const warmRounds = 6;
 const rounds = 12;
 
