@@ -17,6 +17,8 @@ export async function openDisk(root: string): Promise<Disk> {
 
 class FileDisk implements Disk {
   readonly #root: string;
+  /** The last replacement of each file. Two at once would share the file that is written aside. */
+  readonly #replacing = new Map<string, Promise<void>>();
 
   constructor(root: string) {
     this.#root = root;
@@ -51,19 +53,12 @@ class FileDisk implements Disk {
 
   replace(path: string, bytes: Uint8Array): Promise<void> {
     const full = this.#resolve(path);
-    return guarded(full, async () => {
-      await makeDirectories(dirname(full));
-      const aside = `${full}${asideSuffix}`;
-      const handle = await open(aside, "w", 0o600);
-      try {
-        await writeAll(handle, { offset: 0, bytes });
-        await handle.sync();
-      } finally {
-        await handle.close();
-      }
-      await rename(aside, full);
-      await syncDirectory(dirname(full));
+    const write = (): Promise<void> => guarded(full, () => replaceFile(full, bytes));
+    const done = (this.#replacing.get(full)?.then(write, write) ?? write()).finally(() => {
+      if (this.#replacing.get(full) === done) this.#replacing.delete(full);
     });
+    this.#replacing.set(full, done);
+    return done;
   }
 
   read(path: string): Promise<Uint8Array | undefined> {
@@ -137,6 +132,20 @@ class OpenFile implements DiskFile {
       throw this.#failure;
     }
   }
+}
+
+async function replaceFile(path: string, bytes: Uint8Array): Promise<void> {
+  await makeDirectories(dirname(path));
+  const aside = `${path}${asideSuffix}`;
+  const handle = await open(aside, "w", 0o600);
+  try {
+    await writeAll(handle, { offset: 0, bytes });
+    await handle.sync();
+  } finally {
+    await handle.close();
+  }
+  await rename(aside, path);
+  await syncDirectory(dirname(path));
 }
 
 async function writeAll(

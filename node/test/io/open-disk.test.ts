@@ -42,6 +42,14 @@ describe("the disk over files", () => {
       );
     }));
 
+  it("makes overlapping replacements of a file in the order of their calls", () =>
+    inDirectory(async (root) => {
+      const disk = await openDisk(root);
+      await Promise.all([5, 4, 3, 2, 1].map((size) => disk.replace("small", new Uint8Array(size))));
+      assert.deepEqual(await disk.read("small"), new Uint8Array(1));
+      assert.deepEqual(await disk.list(""), ["small"]);
+    }));
+
   it("leaves what another program put aside alone", () =>
     inDirectory(async (root) => {
       writeFileSync(join(root, "small.new"), "half");

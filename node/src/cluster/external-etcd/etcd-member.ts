@@ -77,6 +77,7 @@ export class EtcdMember {
   #term = 0;
   #leads = false;
   #indexSaved: number;
+  #saving = Promise.resolve();
   #isOnDuty = false;
   #cancelTick: () => void = () => undefined;
 
@@ -280,11 +281,13 @@ export class EtcdMember {
     this.#detector.stop();
   }
 
-  async #saveIndex(): Promise<void> {
+  /** Also waits for a save of the same index that is under way. */
+  #saveIndex(): Promise<void> {
     const { index } = this.#log.head;
-    if (index === this.#indexSaved) return;
+    if (index === this.#indexSaved) return this.#saving;
     this.#indexSaved = index;
-    await this.#options.disk.replace(indexFile, bytesFromLatin1(String(index)));
+    this.#saving = this.#options.disk.replace(indexFile, bytesFromLatin1(String(index)));
+    return this.#saving;
   }
 
   #tick(): void {
