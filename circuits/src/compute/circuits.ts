@@ -2,7 +2,7 @@
 import type { OwedProof } from "@pyralog/chain/abci";
 import { createOwedProof, type Context, type Store } from "@pyralog/chain/execution";
 import { registeredCircuitWire, type Circuit, type RegisteredCircuit } from "#compute-wires";
-import { isDevelopmentKey, keyFromFile, keyIdOf } from "#verification-key";
+import { hasPointAtInfinity, isDevelopmentKey, keyFromFile, keyIdOf } from "#verification-key";
 import { changeTotals, readTotals } from "./records.ts";
 import { refusal } from "./refusals.ts";
 import { circuitKey } from "./state-keys.ts";
@@ -27,10 +27,13 @@ export function addCircuit(
   return value;
 }
 
-function checkKey({ block, gas }: Context, { verificationKey, outputs, inputs }: Circuit): void {
+function checkKey(context: Context, { verificationKey, outputs, inputs }: Circuit): void {
+  const { block, gas, isSimulated } = context;
   gas.consume(keyGas, "verification key");
-  const key = keyFromFile(verificationKey);
+  // The test of G2 holds the thread for tens of milliseconds, and nobody pays for a simulation.
+  const key = keyFromFile(verificationKey, isSimulated === true ? () => true : undefined);
   if (key.kind === "refused") throw refusal("KEY_INVALID", key.error.message);
+  if (hasPointAtInfinity(key.value)) throw refusal("KEY_INVALID", "a point is at infinity");
   const { ic } = key.value;
   // With opposite points, a proof would survive adding the same number to both signals.
   if (new Set(ic.map(([x]) => x)).size < ic.length) {

@@ -47,6 +47,15 @@ export function keyFromJson(
   return isForgeable(key) ? refusal("KEY_FORGEABLE") : ok(key);
 }
 
+/**
+ * The curve's library reads (0, 0) as infinity, which drops a term from the equation. `keyFromJson`
+ * accepts it, because the upgrade `rollup` executes with that function.
+ */
+export function hasPointAtInfinity({ alpha, beta, gamma, delta, ic }: VerificationKey): boolean {
+  const points = [alpha, ...ic, ...[beta, gamma, delta].map((point) => point.flat())];
+  return points.some((coordinates) => coordinates.every((coordinate) => coordinate === 0n));
+}
+
 function refusal(code: keyof typeof reasons): Result<never, KeyError> {
   return refused(new KeyError({ code, message: reasons[code] }));
 }

@@ -3,9 +3,16 @@ import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, it } from "mocha";
 import { bytesFromText } from "@pyralog/chain/base";
+import { txServiceWires } from "@pyralog/chain/codec";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { moduleAddress } from "@pyralog/chain/execution";
-import { fulfilWire, queryWires, requestProofWire, updateParamsWire } from "#compute-wires";
+import {
+  fulfilWire,
+  queryWires,
+  registerWire,
+  requestProofWire,
+  updateParamsWire,
+} from "#compute-wires";
 import { fieldOrder } from "#notes";
 import { alice, bob, carol, type AnyMessage, type Person } from "@pyralog/testnet/kit";
 import { anyOf, outcome } from "../proof-keys/a-registry.ts";
@@ -16,6 +23,13 @@ const escrow = bech32FromBytes({ prefix: "pyr", bytes: moduleAddress("compute") 
 const signals = { outputs: ["y"], inputs: ["x", "prover", "z"] };
 const circuit = aCircuit(signals);
 type Claim = ReturnType<typeof fulfilWire.decode>;
+
+const keyJson = JSON.parse(new TextDecoder().decode(circuit.verificationKey));
+const pointOfG2 = (part) => [part, part, "1"].map((real) => [real, "0"]);
+
+function withKey(change) {
+  return { ...circuit, verificationKey: bytesFromText(JSON.stringify({ ...keyJson, ...change })) };
+}
 
 function aMarket(): Market {
   const market = new Market();
@@ -62,6 +76,28 @@ describe("registering a circuit", () => {
     assert.equal(market.ask(queryWires.Circuits, { pagination: undefined }).circuits.length, 1);
     const params = { authority: alice.address, params: { registerFee: "0" } };
     assert.notEqual(market.send(alice, anyOf(updateParamsWire, params)), "ok");
+  });
+
+  it("refuses a point at infinity, under which the verifier gives no verdict", () => {
+    const market = new Market();
+    const zero = ["0", "0", "1"];
+    const changes = [
+      { vk_gamma_2: pointOfG2("0") },
+      { vk_alpha_1: zero },
+      { IC: keyJson.IC.with(3, zero) },
+    ];
+    for (const change of changes) assert.equal(market.register(withKey(change)), "compute 3");
+  });
+
+  it("is simulated at its full gas, but without the slow test of the key's group", () => {
+    const market = new Market();
+    const offCurve = withKey({ vk_beta_2: pointOfG2("1") });
+    const value = { owner: alice.address, circuit: offCurve, feeMax: String(registerFee) };
+    const { request, response } = txServiceWires.Simulate;
+    const asked = { ...request.empty(), txBytes: market.tx(alice, anyOf(registerWire, value)) };
+    const answer = market.chain.value("/cosmos.tx.v1beta1.Service/Simulate", request.encode(asked));
+    assert.ok(response.decode(answer).gasInfo.gasUsed > 30_000_000n);
+    assert.equal(market.register(offCurve), "compute 3");
   });
 
   it("refuses a development key outside dev", () => {

@@ -28,6 +28,8 @@ export interface Context {
   readonly events: Events;
   /** What the transaction has paid; absent outside a transaction. */
   readonly fee?: Coins | undefined;
+  /** Only its gas counts, so a costly check may be charged for and left out. */
+  readonly isSimulated?: boolean | undefined;
   /**
    * A message that another one carries. Whoever runs it has seen to it that its signers agree.
    * @throws TxError where this chain does not know it, its stateless checks refuse it, or it can

@@ -37,6 +37,7 @@ export interface HandlerSetup {
   readonly gas: GasMeter;
   readonly events: Events;
   readonly fee?: Coins;
+  readonly isSimulated?: boolean;
   /** What the store writes to. */
   readonly overlay: Overlay;
   readonly types: MessageTypes;
@@ -51,6 +52,7 @@ export class HandlerContext implements Context {
   readonly gas: GasMeter;
   readonly events: Events;
   readonly fee: Coins | undefined;
+  readonly isSimulated: boolean | undefined;
   readonly #setup: HandlerSetup;
 
   constructor(setup: HandlerSetup) {
@@ -59,6 +61,7 @@ export class HandlerContext implements Context {
     this.gas = setup.gas;
     this.events = setup.events;
     this.fee = setup.fee;
+    this.isSimulated = setup.isSimulated;
     this.#setup = setup;
   }
 

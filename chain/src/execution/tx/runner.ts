@@ -282,7 +282,18 @@ function contextOf(run: Run, messageIndex: number | undefined): Context {
   const { types } = run.services;
   const isBlockWork = false;
   const fee = run.transaction.fee.coins;
-  return new HandlerContext({ block, store, gas, events, fee, overlay, types, loud, isBlockWork });
+  return new HandlerContext({
+    block,
+    store,
+    gas,
+    events,
+    fee,
+    overlay,
+    types,
+    loud,
+    isBlockWork,
+    isSimulated: mode === "simulate",
+  });
 }
 
 function eventsOf({ events, services }: Run, messageIndex: number | undefined): Events {
