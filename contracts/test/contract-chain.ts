@@ -77,8 +77,11 @@ export class ContractChain {
     return this.response.txResults;
   }
 
-  prepare(txs: readonly Uint8Array[]): Work<{ readonly txs: readonly Uint8Array[] }> {
-    const request = { ...this.chain.blockRequest(txs), txBytesMax: 1_000_000n };
+  prepare(
+    txs: readonly Uint8Array[],
+    { keepsOrder = false } = {},
+  ): Work<{ readonly txs: readonly Uint8Array[] }> {
+    const request = { ...this.chain.blockRequest(txs), txBytesMax: 1_000_000n, keepsOrder };
     return this.chain.application.prepareProposal({ ...request, localLastCommit: noCommit });
   }
 

@@ -155,6 +155,20 @@ describe("the CPU meter", () => {
     assert.deepEqual([chain.chain.balance(frank), chain.chain.account(frank).sequence], [held, 0n]);
   });
 
+  it("of a mined block runs nothing more after one that does not fit and pays nothing", async () => {
+    const signed = await signAll([
+      [erin, adding(60)],
+      [frank, adding(21)],
+      [grace, adding(1)],
+    ]);
+    const mined = [...signed, chain.chain.send({ from: bob, to: carol })];
+    const { txs } = await finishLater(chain.prepare(mined, { keepsOrder: true }));
+    assert.deepEqual(
+      txs.map((tx) => mined.indexOf(tx)),
+      [0, 3],
+    );
+  });
+
   it("goes to who pays most for it, where it is scarcer than gas", async () => {
     // Erin pays more for her gas, and less for a CPU unit.
     const txs = await signAll([

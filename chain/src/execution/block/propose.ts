@@ -90,11 +90,15 @@ function* filter(
   const taken: HashedTx[] = [];
   const poisonous: Uint8Array[] = [];
   let size = 0n;
+  let isCpuSpent = false;
   for (const [index, tx] of txs.entries()) {
     if (index % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
     const grown = size + BigInt(sizeInBlock(tx.bytes));
     if (grown > txBytesMax || !run.hasRoomFor(tx)) continue;
-    const { fate } = yield* tryDeliver(run, { tx, isCareful });
+    if (isCpuSpent && run.environment.transactions.isFormed(tx)) continue;
+    const { fate, cpuUsed } = yield* tryDeliver(run, { tx, isCareful });
+    // One that does not fit has run to the block's limit and pays nothing: there is no second.
+    if (fate === "refused" && cpuUsed !== undefined) isCpuSpent = true;
     if (fate === "poisonous") poisonous.push(tx.bytes);
     if (fate === "taken") {
       taken.push(tx);
