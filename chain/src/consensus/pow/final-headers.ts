@@ -57,13 +57,13 @@ export class FinalHeaders {
     if (fork < 0 || first === undefined) return undefined;
     let work = replaced.reduce((left, { target }) => left - workOf(target), root.work);
     let previous = { hash: first.parent, target: first.target };
-    let sinceRetarget = retargetBlocks;
-    for (const header of theirs) {
+    for (const [index, header] of theirs.entries()) {
       const isRetarget = header.target !== previous.target;
-      const isAllowed =
-        sinceRetarget >= retargetBlocks && header.target >= previous.target / retargetFactorMax;
+      // Periods end at the same heights on every chain; the first header has our block's parent.
+      const isDue =
+        index > 0 && (root.periodBlocks - replaced.length + index) % retargetBlocks === 0;
+      const isAllowed = isDue && header.target >= previous.target / retargetFactorMax;
       if (!equalBytes(header.parent, previous.hash) || (isRetarget && !isAllowed)) break;
-      sinceRetarget = isRetarget ? 1 : sinceRetarget + 1;
       work += workOf(header.target);
       previous = header;
     }
