@@ -34,6 +34,8 @@ export class Session {
   /** @throws SqlError */
   static async open(order: QueryOrder): Promise<Session> {
     const duckDb = await loadDuckDb();
+    // The library prints times in the machine's zone, whatever DuckDB's `TimeZone` is.
+    duckDb.DuckDBTimestampTZValue.timezoneOffsetInMinutes = 0;
     const instance = await duckDb.DuckDBInstance.create(":memory:", {
       threads: "1",
       memory_limit: `${order.memoryBytesMax}B`,

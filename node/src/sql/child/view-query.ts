@@ -6,6 +6,11 @@ interface Field {
 }
 
 const ownColumns = ["key", "value", "create_revision", "mod_revision"];
+/**
+ * `json_transform` keeps the digits of numbers only if its structure has a DECIMAL. Otherwise those
+ * in VARCHAR and JSON fields pass through a DOUBLE. No column has this name.
+ */
+const unusedDecimal: Field = { name: "\0", type: "DECIMAL(38,0)" };
 
 /**
  * Fields are extracted in groups, each with one parse of the value. Those that the query may name
@@ -28,9 +33,9 @@ export function viewQuery(
     return `, struct_extract(${group}, ${literal(field.name)}) as ${identifier(names[index])}`;
   });
   const extracted = [...groups].map(([group, members]) => {
-    const structure = JSON.stringify(
-      Object.fromEntries(members.map((one) => [one.name, one.type])),
-    );
+    const hasDecimal = members.some(({ type }) => type.startsWith("DECIMAL"));
+    const all = hasDecimal ? members : [...members, unusedDecimal];
+    const structure = JSON.stringify(Object.fromEntries(all.map((one) => [one.name, one.type])));
     return `, json_transform(if(is_object, value, null), ${literal(structure)}) as ${group}`;
   });
   return `select key, value, created as create_revision, modified as mod_revision

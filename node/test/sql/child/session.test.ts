@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { DuckDBTimestampTZValue } from "@duckdb/node-api";
 import { etcd } from "@pyralog/chain/codec";
 import { describe, it } from "mocha";
 import { Session } from "../../../src/sql/child/session.ts";
@@ -35,6 +36,23 @@ describe("a query's DuckDB", () => {
       rows.slice(1).map(([, value, , , ...rest]) => [value, ...new Set(rest)]),
       ["text", "", "[1]", String.raw`\xFF\x5CA`].map((value) => [value, null]),
     );
+  });
+
+  it("keeps every digit of numbers in mixed and nested fields", async () => {
+    const long = "12345678901234567.89";
+    const values = [`{"m":${long},"j":[${long}]}`, '{"m":0.10}', '{"m":"none","\\u0000":{}}'];
+    assert.deepEqual((await answer("select m, j from records('')", values)).rows, [
+      [long, `[${long}]`],
+      ["0.10", null],
+      ["none", null],
+    ]);
+  });
+
+  it("prints times in UTC, whatever the machine's time zone", async () => {
+    // The library's default on a machine in Tokyo.
+    DuckDBTimestampTZValue.timezoneOffsetInMinutes = 9 * 60;
+    const { rows } = await answer("select '2024-07-01 00:00:00'::timestamptz");
+    assert.deepEqual(rows, [["2024-07-01 00:00:00+00"]]);
   });
 
   it("finds prefixes wherever the parser does, and nowhere else", async () => {
