@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createServer, request, type IncomingMessage } from "node:http";
+import { connect } from "node:net";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { after, afterEach, before, describe, it } from "mocha";
@@ -11,6 +12,7 @@ import {
   explorerLimits,
   type ExplorerParts,
 } from "@pyralog/node/api/explorer";
+import { systemTimers } from "@pyralog/node/io";
 import { aHome, removeHome } from "./a-local-network.ts";
 
 type Headers = Readonly<Record<string, string>>;
@@ -23,6 +25,7 @@ interface Answer {
 const site = aHome();
 const upstream = createServer((asked, response) => {
   const { url, headers } = asked;
+  if (url === "/v3/watch") return void response.write("{}\n");
   void text(asked).then((body) =>
     response.end(JSON.stringify({ url, body, authorization: headers.authorization })),
   );
@@ -43,6 +46,7 @@ async function serve(settings: Partial<ExplorerParts["settings"]> = {}): Promise
     map: async () => ({ clusters: [] }),
     view: () => assert.fail("the view was asked for"),
     faucet: async () => {},
+    timers: systemTimers,
     log: { write() {} },
   });
   port = await server.start();
@@ -142,6 +146,21 @@ describe("the explorer's server", () => {
     assert.equal(await range(), 200);
     assert.equal(await range({ host: "db.example" }), 200);
     assert.equal(await range({ host: "rebound.example" }), 403);
+  });
+
+  it("keeps no place for pipelined requests whose client has left", async () => {
+    await serve();
+    const watch =
+      "POST /api/data/watch HTTP/1.1\r\nHost: localhost\r\nOrigin: http://localhost\r\n" +
+      "Content-Type: application/json\r\nContent-Length: 2\r\n\r\n{}";
+    const rpc = watch
+      .replace("/api/data/watch", "/rpc")
+      .replace("2\r\n\r\n{}", '19\r\n\r\n{"method":"status"}');
+    const socket = connect(port, "127.0.0.1");
+    socket.write(watch + rpc.repeat(explorerLimits.forwardsMax));
+    await once(socket, "data");
+    await once(socket.destroy(), "close");
+    assert.equal((await ask("/rpc", { body: { id: 1, method: "status" } })).status, 200);
   });
 
   it("forwards only the RPC methods that the page uses, within a size limit", async () => {

@@ -5,13 +5,14 @@ import { stampStatus } from "@pyralog/chain/stamps";
 import {
   closed,
   listening,
+  Pipelines,
   stampOf,
   type RpcServer,
   type StampGuard,
   type StampRefusal,
 } from "#api/http";
 import { isLoopback, type ExplorerConfig } from "#config";
-import type { Log } from "#ports";
+import type { Log, Timers } from "#ports";
 import { isInAudience, isKnownHost, isLocal, isSameOrigin, type AccessRules } from "./access.ts";
 import { Forwarder, type Upstream } from "./forward.ts";
 import { limits } from "./limits.ts";
@@ -32,6 +33,7 @@ export interface ExplorerParts {
   /** Pays an address. Rejects with a message for the visitor. */
   readonly faucet: ((address: string) => Promise<void>) | undefined;
   readonly faucetGuard?: StampGuard | undefined;
+  readonly timers: Timers;
   readonly log: Log;
 }
 
@@ -67,7 +69,7 @@ export function createExplorerServer(parts: ExplorerParts): RpcServer {
   const { requestTimeoutMs: requestTimeout } = limits;
   const options = { requestTimeout, headersTimeout: requestTimeout, keepAliveTimeout: 60_000 };
   const server = createServer({ ...options, connectionsCheckingInterval: 1000 });
-  server.on("request", (request, response) => {
+  const serve = (request: IncomingMessage, response: ServerResponse): void => {
     response.setHeaders(securityHeaders);
     handler.answer(request, response).catch((error: unknown) => {
       if (error instanceof Refusal && !response.headersSent) {
@@ -78,6 +80,11 @@ export function createExplorerServer(parts: ExplorerParts): RpcServer {
       parts.log.write("debug", "A request was not answered.", { err: error });
       response.destroy();
     });
+  };
+  // On Node.js 22, a response that waits for its turn is not told that the connection closed.
+  const pipelines = new Pipelines(parts.timers);
+  server.on("request", (request, response) => {
+    pipelines.inTurn(response, () => serve(request, response));
   });
   server.maxConnections = limits.connectionsMax;
   server.setTimeout(limits.idleMsMax);

@@ -8,6 +8,7 @@ export type { HttpReply } from "./http-reply.ts";
 export { limits, limits as rpcLimits, type ListenerSettings, type RpcSettings } from "./limits.ts";
 export { createListener, type RpcServer } from "./listener.ts";
 export { closed, listening } from "./listening.ts";
+export { Pipelines } from "./pipelines.ts";
 export { RequestBodies } from "./request-bodies.ts";
 export { answerToText, errorToText, JsonText, type Answer } from "./response.ts";
 export { numberOfCode, refusal, RpcError } from "./rpc-error.ts";

@@ -91,6 +91,7 @@ export async function openExplorer(run: Run, chain?: ChainSide): Promise<Cluster
       clock: systemClock,
       timers: systemTimers,
     }),
+    timers: systemTimers,
     log,
   });
   try {

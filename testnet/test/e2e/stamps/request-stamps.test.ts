@@ -130,6 +130,7 @@ describe("request stamps", () => {
       chain: { rpc: { url: rpc.url }, wallets: {} },
       faucet: async (address) => void paid.push(address),
       faucetGuard: createStampGuard(steady, world),
+      timers: systemTimers,
       log: { write() {} },
     });
     const origin = `http://127.0.0.1:${await server.start()}`;
