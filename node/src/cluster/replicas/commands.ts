@@ -159,6 +159,8 @@ export const shardCommandWire = message("pyralog.cluster.ShardCommand", {
     6,
     message("pyralog.cluster.MoveFailure", { number: safeUint64(1), reason: string(2) }),
   ),
+  /** The id of a shard whose map is not newer than the root's. */
+  heard: string(7),
 });
 export type ShardCommand = MessageValue<typeof shardCommandWire>;
 

@@ -29,7 +29,7 @@ import { mergeBatch } from "./merge-batch.ts";
 import { adopt, dropCopy, force, hasSpareCopy, release, settle } from "./promotion.ts";
 import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
 import { Routes } from "./routes.ts";
-import { applyShardCommand, shardStateName } from "./shard-commands.ts";
+import { applyShardCommand, awaitShardsAfterRestore, shardStateName } from "./shard-commands.ts";
 import { measureShard } from "./shard-load.ts";
 import { shardStateWire } from "./shards.ts";
 import { tidy } from "./tidy.ts";
@@ -109,6 +109,7 @@ export class Replicas {
     this.#context.entry = entry;
     if (!this.#isRestored || entry.id === 0n) return;
     for (const replica of this.routes.all) renewActor(this.#context, replica);
+    awaitShardsAfterRestore(this.#context);
     this.#context.store.delete(restoredName);
     this.#isRestored = false;
   }

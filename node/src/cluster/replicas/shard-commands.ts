@@ -10,7 +10,7 @@ import { configure, remove } from "./configure.ts";
 import { eachKey, type Context } from "./context.ts";
 import { dropCopy } from "./promotion.ts";
 import { rangeOfPrefix, type Replica } from "./replica.ts";
-import { shardStateWire, type ShardState } from "./shards.ts";
+import { shardStateWire, type Shards, type ShardState } from "./shards.ts";
 
 type Refusal = ClusterError | undefined;
 
@@ -20,7 +20,7 @@ const quotaBytes = 2 ** 50;
 
 /** @yields between batches of keys */
 export function* applyShardCommand(context: Context, command: ShardCommand): Work<Refusal> {
-  const { self, join, users, failed } = command;
+  const { self, join, users, failed, heard } = command;
   const { shards } = context.routes;
   const { state } = shards;
   if (join !== undefined) return joinRoot(context, { self, root: join });
@@ -31,7 +31,35 @@ export function* applyShardCommand(context: Context, command: ShardCommand): Wor
     context.users.replace(users.snapshot);
     save(context, { usersDigest: users.digest });
   }
+  if (heard !== "") save(context, { unheard: state.unheard.filter((id) => id !== heard) });
   return yield* takeMap(context, command);
+}
+
+/**
+ * If a restored root changed its old map, its version could pass that of a newer one. The shards
+ * would then give up prefixes whose only copy they have.
+ */
+export function awaitShardsAfterRestore(context: Context): void {
+  const { isRoot, state } = context.routes.shards;
+  if (isRoot) save(context, { unheard: state.map.shards.slice(1).map(({ id }) => id) });
+}
+
+/** A shard that is gone for good can be removed without its answer. */
+function checkHeard(shards: Shards, next: etcd.ShardMap): Refusal {
+  const { unheard } = shards.state;
+  if (unheard.length === 0 || unheard.some((id) => !isListed(next, id))) return undefined;
+  const names = unheard.slice(0, 5).map((id) => shards.get(id)?.name);
+  return new ClusterError("SHARD_UNHEARD", `start, restore or remove ${names.join(", ")}`);
+}
+
+function isListed({ shards }: etcd.ShardMap, id: string): boolean {
+  return shards.some((shard) => shard.id === id);
+}
+
+/** Shards that only the newer map names have not answered either. */
+function unheardWith({ unheard, map }: ShardState, next: etcd.ShardMap): readonly string[] {
+  if (unheard.length === 0) return [];
+  return next.shards.map(({ id }) => id).filter((id) => unheard.includes(id) || !isListed(map, id));
 }
 
 function* takeMap(context: Context, { self, map, isCopy }: ShardCommand): Work<Refusal> {
@@ -42,7 +70,9 @@ function* takeMap(context: Context, { self, map, isCopy }: ShardCommand): Work<R
   if (!isSameRoot || (!isCopy && map.version !== state.map.version + 1)) {
     return new ClusterError("SHARD_BUSY", "the map changed meanwhile; try again");
   }
-  if (map.version > state.map.version) yield* adoptMap(context, { self, map });
+  const error = isCopy ? undefined : checkHeard(shards, map);
+  if (error !== undefined || map.version <= state.map.version) return error;
+  yield* adoptMap(context, { self, map, unheard: unheardWith(state, map) });
   return undefined;
 }
 
@@ -66,7 +96,10 @@ function joinRoot(
   return undefined;
 }
 
-function* adoptMap(context: Context, next: Pick<ShardState, "self" | "map">): Work<void> {
+function* adoptMap(
+  context: Context,
+  next: Pick<ShardState, "self" | "map" | "unheard">,
+): Work<void> {
   const { shards } = context.routes;
   const { move } = next.map;
   const isNew = move?.number !== shards.state.map.move?.number;

@@ -11,6 +11,7 @@ import {
   repeated,
   safeUint64,
   string,
+  strings,
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { storagePrefix } from "@pyralog/chain/modules";
@@ -32,6 +33,8 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
   failure: string(5),
   /** Of the users that were last copied from the root. */
   usersDigest: string(6),
+  /** On a restored root, the shards that have not answered since. They may have a newer map. */
+  unheard: strings(7),
 });
 export type ShardState = MessageValue<typeof shardStateWire>;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { shardCommandWire } from "#cluster/replicas";
+import { replicasRestoredNote, shardCommandWire } from "#cluster/replicas";
 import { federated, keyOf, prefix, putOf, puts } from "./a-federation.ts";
 
 function ask(site, [action, shard = "", moved = ""]) {
@@ -24,6 +24,19 @@ function sharded(test) {
     await ask(c2, ["move", "c1", "/p/"]);
     await test(federation);
   });
+}
+
+/** Leaves the note of a restore, which the next entry acts on. */
+async function markRestored({ backend }) {
+  backend.machine.load([replicasRestoredNote.key, replicasRestoredNote.value]);
+  backend.machine.replicas.loaded();
+  await backend.propose({ id: 1n });
+}
+
+function adopt(site, change) {
+  const { self, map: old } = site.replicator.sharding.described;
+  const map = { ...old, ...change(old) };
+  return site.command({ shard: { ...shardCommandWire.empty(), self, map, isCopy: true } });
 }
 
 describe("shards", () => {
@@ -127,6 +140,64 @@ describe("shards", () => {
       assert.deepEqual((await c0.get("/other")).value, bytesFromText("kept"));
     }),
   );
+
+  it(
+    "keep a prefix that a restored root does not know of, while they are cut off from it",
+    sharded(async ({ c0, c1, network, isolate, until }) => {
+      isolate(c1);
+      const later = { prefix: bytesFromText("/q/"), shard: "id-c1" };
+      await adopt(c1, ({ version, assignments }) => ({
+        version: version + 2,
+        assignments: [...assignments, later],
+      }));
+      await c1.put("/q/a=only copy");
+      await markRestored(c0);
+      const { shards } = c0.backend.machine.replicas.routes;
+      await until(() => shards.state.unheard.length === 1);
+      const refusal = { code: "SHARD_UNHEARD", message: /start, restore or remove c1$/ };
+      await assert.rejects(ask(c0, ["move", "c2", "/r/"]), refusal);
+      await assert.rejects(ask(c0, ["remove", "c2"]), refusal);
+      network.heal();
+      await until(() => shards.state.unheard.length === 0);
+      await ask(c0, ["move", "c2", "/r/"]);
+      await ask(c0, ["move", "root", "/q/"]);
+      assert.deepEqual((await c0.get("/q/a")).value, bytesFromText("only copy"));
+    }),
+  );
+
+  it(
+    "let a restored root remove a shard that is gone",
+    sharded(async ({ c0, c2, isolate, until }) => {
+      isolate(c2);
+      await markRestored(c0);
+      await until(() => c0.backend.machine.replicas.routes.shards.state.unheard.length === 1);
+      await ask(c0, ["remove", "c2"]);
+      await ask(c0, ["move", "c0", "/p/"]);
+      assert.deepEqual(await c0.records(), ["a=1"]);
+    }),
+  );
+
+  for (const [title, rootVersion] of [
+    ["give a root from before they were added their map", 0],
+    ["are not added again by a root whose map has passed theirs", 7],
+  ]) {
+    it(
+      title,
+      federated(async ({ c0, c1 }) => {
+        const shards = [c0, c1].map(({ name }) => ({ id: `id-${name}`, name, endpoints: [] }));
+        await c1.replicator.sharding.join("c0");
+        await adopt(c1, () => ({ version: 5, shards, assignments: [{ prefix, shard: "id-c1" }] }));
+        await c1.put("a=1");
+        const map = { ...etcd.shardMapWire.empty(), version: rootVersion, shards: [shards[0]] };
+        await c0.command({
+          shard: { ...shardCommandWire.empty(), self: "id-c0", map, isCopy: true },
+        });
+        const added = ask(c0, ["add", "c1"]);
+        await (rootVersion === 0 ? added : assert.rejects(added, /owns prefixes/));
+        assert.deepEqual(await (rootVersion === 0 ? c0 : c1).records(), ["a=1"]);
+      }),
+    );
+  }
 
   it(
     "copy the root's users, and refuse to change them",

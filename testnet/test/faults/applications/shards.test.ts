@@ -8,11 +8,19 @@ import { etcd } from "@pyralog/chain/codec";
 import { dataMethods, DataNode, shardMethods } from "@pyralog/wallet-cli/client";
 import { RegisterHistory } from "#checkers";
 import { controlPath, sendOrder, Session } from "#processes";
+import { isLong } from "../../../../chain/test/sized.ts";
 import { connectData } from "../../../../wallet-cli/src/library/data.ts";
 import { portOf } from "../../e2e/port-of.ts";
 
 const prefix = bytesFromText("/p/");
 const keys = ["/p/a", "/p/b", "/p/c"];
+/** The leader of each shard is killed as a move's target and as its source. */
+const rounds = [
+  { to: "s1", killed: "s1", isRestarted: true },
+  { to: "c0", killed: "s1", isRestarted: false },
+  { to: "s1", killed: "c0", isRestarted: isLong },
+  ...(isLong ? [{ to: "c0", killed: "c0", isRestarted: false }] : []),
+];
 
 /** Undefined if the call fails. A connection of its own, since nodes come and go. */
 async function ask({ etcd: address }, [method, request]) {
@@ -54,7 +62,8 @@ async function leaderOf(nodes) {
 
 describe("two shards of three nodes", function () {
   this.timeout(240_000);
-  let home, session;
+  /** `entry` is a node of the root that runs. */
+  let home, session, entry;
 
   after(async () => {
     await session?.stop();
@@ -86,49 +95,61 @@ describe("two shards of three nodes", function () {
       }
     });
     try {
-      // s1 is the target of the first move, and the source of the second.
-      for (const shard of ["s1", "c0"]) {
+      for (const { to: shard, killed, isRestarted } of rounds) {
         const before = history.acknowledged;
         await until(() => history.acknowledged > before + 20);
-        const leader = await until(() => leaderOf(other.nodes));
-        const moved = until(() => ask(root.nodes[0], [shardMethods.move, { prefix, shard }]));
-        await Promise.race([
-          moved,
-          until(
-            async () =>
-              (await ask(leader, [shardMethods.map, {}]))?.map.move ?? run.movedTo === shard,
-          ),
-        ]);
+        const leader = await until(() => leaderOf(killed === "s1" ? other.nodes : root.nodes));
+        const asked = root.nodes.find((node) => node !== leader);
+        const moving = { isDone: false };
+        const moved = until(() => ask(asked, [shardMethods.move, { prefix, shard }]));
+        void moved.then(() => (moving.isDone = true));
+        await until(
+          async () => (await ask(leader, [shardMethods.map, {}]))?.map.move ?? moving.isDone,
+        );
         await sendOrder(controlPath(home), { order: "kill", node: leader.name });
         await moved;
-        run.movedTo = shard;
-        if (shard === "s1")
+        if (isRestarted)
           await sendOrder(controlPath(home), { order: "restart", node: leader.name });
+        entry = asked;
       }
     } finally {
       run.isOver = true;
       await Promise.all(clients);
     }
-    for (const key of keys) await until(() => use(history, { node: root.nodes[0], key }));
+    for (const key of keys) await until(() => use(history, { node: entry, key }));
     history.check();
   });
 
   it("are followed by a client that routes directly", async () => {
-    const {
-      clusters: [root],
-      shards: [other],
-    } = session.network();
-    const data = await connectData({ endpoints: [root.nodes[0].etcd] });
+    const [other] = session.network().shards;
+    const data = await connectData({ endpoints: [entry.etcd] });
     try {
       await data.put("/q/a", "1");
-      assert.equal(data.endpointOf("/q/a"), root.nodes[0].etcd);
+      assert.equal(data.endpointOf("/q/a"), entry.etcd);
       await until(() =>
-        ask(root.nodes[0], [shardMethods.move, { prefix: bytesFromText("/q/"), shard: "s1" }]),
+        ask(entry, [shardMethods.move, { prefix: bytesFromText("/q/"), shard: "s1" }]),
       );
       await until(() =>
         other.nodes.some((node) => data.endpointOf("/q/a") === `http://${node.etcd}`),
       );
       assert.equal(await data.get("/q/a"), "1");
+    } finally {
+      data.close();
+    }
+  });
+
+  it("are joined by SQL, each at its own revision and none from before a move", async () => {
+    const data = await connectData({ endpoints: [entry.etcd] });
+    try {
+      await data.put("/q/order", JSON.stringify({ customer: "ann", total: 3 }));
+      await data.put("/c/ann", JSON.stringify({ id: "ann", city: "Oslo" }));
+      const query =
+        "select city, total from records('/q/') o join records('/c/') c on o.customer = c.id";
+      const { rows, revisions } = await data.sql(query);
+      assert.deepEqual([rows, Object.keys(revisions).toSorted()], [[["Oslo", 3n]], ["root", "s1"]]);
+      await data.put("/q/order", JSON.stringify({ customer: "ann", total: 4 }));
+      assert.deepEqual((await data.sql(query, { revision: revisions })).rows, rows);
+      await assert.rejects(data.sql(query, { revision: { ...revisions, s1: 2n } }), /compacted/);
     } finally {
       data.close();
     }

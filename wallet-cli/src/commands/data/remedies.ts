@@ -21,6 +21,8 @@ const remedies = new Map([
   ["transaction is not in doubt", "`pyralog cluster in-doubt` lists those that are"],
 ]);
 
+export const rootRole = "the role root";
+
 /** @param needs the permissions of a command that uses keys which its arguments do not name */
 export function explained(error: unknown, needs?: string): unknown {
   if (!(error instanceof ChainError)) return error;
@@ -28,9 +30,10 @@ export function explained(error: unknown, needs?: string): unknown {
   if (message.includes("user name is empty")) {
     return usage("the cluster has users; name one with --user NAME");
   }
+  const command = needs === rootRole ? "user grant-role" : "role grant-permission --prefix";
   const remedy =
     needs !== undefined && message.includes("permission denied")
-      ? `The user needs ${needs}: see \`etcdctl role grant-permission --prefix\``
+      ? `The user needs ${needs}: see \`etcdctl ${command}\``
       : [...remedies].find(([refusal]) => message.includes(refusal))?.[1];
   if (remedy === undefined) return error;
   return new ChainError({ code, message: `${message}. ${remedy}`, facts, cause: error });

@@ -5,6 +5,7 @@ import { plain, tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { accessOf, isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
 import { shown } from "../data/records.ts";
+import { rootRole } from "../data/remedies.ts";
 import { localEndpoints } from "../local-network.ts";
 import { prefixFrom } from "../replica/request.ts";
 import { planBalance, sum } from "./plan-balance.ts";
@@ -14,8 +15,11 @@ type Named = DataPlace & { readonly shard: string };
 const blank = etcd.shardRequestWire.empty();
 const [sampleMs, progressEveryMs] = [2_000, 5_000];
 
+const administer: typeof onNode = (context, options) =>
+  onNode(context, { ...options, needs: rootRole });
+
 export async function listShards(context: Context, place: DataPlace): Promise<void> {
-  const { map, loads } = await onNode(context, {
+  const { map, loads } = await administer(context, {
     place,
     work: (node) => node.call(shardMethods.list, blank),
   });
@@ -54,7 +58,7 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
   const work = (node: DataNode): Promise<etcd.ShardsResponse> => {
     if (!endpoint.includes(":")) return node.call(shardMethods.add, { ...blank, shard: endpoint });
     const as = (user: string | undefined) =>
-      onNode(context, {
+      administer(context, {
         place: { ...place, endpoint, user },
         work: (added) => enrolShard(node, added),
       });
@@ -64,7 +68,7 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
       return as(undefined);
     });
   };
-  const { map } = await onNode(context, { place, work });
+  const { map } = await administer(context, { place, work });
   answer(context, {
     map,
     text: "Added. Give it keys with `pyralog shard move` or `shard balance`.",
@@ -75,7 +79,7 @@ export async function removeShard(context: Context, asked: Named): Promise<void>
   const { shard } = asked;
   if (isDryRun(context, `remove the shard ${shard}`)) return;
   const work = (node: DataNode) => node.call(shardMethods.remove, { ...blank, shard });
-  const { map } = await onNode(context, { place: asked, work });
+  const { map } = await administer(context, { place: asked, work });
   answer(context, { map, text: `${shard} is no longer a shard. You can stop its nodes.` });
 }
 
@@ -87,13 +91,13 @@ export async function moveShard(
   const prefix = prefixFrom(asked.prefix);
   if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
   const work = (node: DataNode) => moveWithProgress(context, { node, prefix, shard });
-  const { map } = await onNode(context, { place: asked, work });
+  const { map } = await administer(context, { place: asked, work });
   answer(context, { map, text: `${asked.prefix} is on ${shard}.` });
 }
 
 export async function balanceShards(context: Context, place: DataPlace): Promise<void> {
   const signed = { ...place, password: (await accessOf(context, place)).user?.password };
-  const { map, loads } = await onNode(context, {
+  const { map, loads } = await administer(context, {
     place: signed,
     work: (node) => node.call(shardMethods.list, { ...blank, sampleMs }),
   });
@@ -116,7 +120,7 @@ export async function balanceShards(context: Context, place: DataPlace): Promise
       await moveWithProgress(context, { node, prefix: load.prefix, shard });
     }
   };
-  await onNode(context, { place: signed, work });
+  await administer(context, { place: signed, work });
   context.output.answer({ json: { moves, applied: true }, text: `Moves made: ${moves.length}.` });
 }
 

@@ -7,6 +7,9 @@ import type { Report } from "./messages.ts";
 
 type ShardMap = etcd.ShardMap;
 
+/** SQL's results call the root so, whatever its name. */
+const rootName = "root";
+
 export const invalid = (detail: string): ClusterError => new ClusterError("SHARD_INVALID", detail);
 const shown = (prefix: Uint8Array): string => describePrefix({ key: latin1FromBytes(prefix) });
 
@@ -16,15 +19,28 @@ export function changed(map: ShardMap, change: Partial<ShardMap>): ShardMap {
 
 /** @throws ClusterError */
 export function shardNamed({ shards }: ShardMap, text: string): etcd.Shard {
-  const shard = shards.find(({ id, name }) => id === text || name === text);
+  const shard =
+    text === rootName ? shards[0] : shards.find(({ id, name }) => id === text || name === text);
   if (shard !== undefined) return shard;
   const names = shards.map(({ name }) => name).join(", ");
   throw invalid(`no shard is named "${text.slice(0, 80)}"; the shards are ${names}`);
 }
 
-/** @throws ClusterError */
-export function withShard(map: ShardMap, shard: etcd.Shard): ShardMap {
-  if (map.shards.some(({ name }) => name === shard.name)) {
+/**
+ * `known` is the shard's own map. It has prefixes there if the root was restored from before the
+ * shard was added; the root then copies that map, provided that it is still the newer one.
+ * @throws ClusterError
+ */
+export function withShard(
+  map: ShardMap,
+  { shard, known }: { readonly shard: etcd.Shard; readonly known: ShardMap | undefined },
+): ShardMap {
+  const isOwner = known?.assignments.some((one) => one.shard === shard.id) === true;
+  if (isOwner && known.version <= map.version + 1) {
+    const remedy = "restore the root again, and add this shard before any other change";
+    throw invalid(`${shard.name} owns prefixes that the root's map would take from it; ${remedy}`);
+  }
+  if (shard.name === rootName || map.shards.some(({ name }) => name === shard.name)) {
     throw invalid(`a shard is named ${shard.name} already; set another federation.name`);
   }
   const { shardsMax } = replicaLimits;

@@ -72,6 +72,7 @@ export class RootShard {
     if (report.newer !== undefined && report.newer.version > this.#map.version) {
       await local.command({ map: report.newer, isCopy: true });
     }
+    if (local.shards.state.unheard.includes(shard.id)) await local.command({ heard: shard.id });
     return report;
   }
 
@@ -115,7 +116,8 @@ export class RootShard {
 
   #advance(): void {
     const { parts, local } = this.#given;
-    const map = this.#isChanging ? undefined : (this.#afterMove() ?? this.#withEndpoints());
+    if (this.#isChanging || local.shards.state.unheard.length > 0) return;
+    const map = this.#afterMove() ?? this.#withEndpoints();
     if (map === undefined) return;
     this.#isChanging = true;
     parts.spawn(local.command({ map }).finally(() => (this.#isChanging = false)));
@@ -134,7 +136,7 @@ export class RootShard {
     return changed(map, { move: { ...move, failure } });
   }
 
-  /** Only when all have this version: a restored root must not number a map a second time. */
+  /** Only when all have this version, so that each has reported its endpoints. */
   #withEndpoints(): etcd.ShardMap | undefined {
     const map = this.#map;
     const reports = map.shards.map(({ id }) => this.#contacts.get(id)?.report);

@@ -133,8 +133,8 @@ export class Sharding {
       if (!hasCode(error, ["SHARD_UNLISTED"])) throw error;
       throw invalid(`${shard.name} has not joined this root; give shard add its data endpoint`);
     });
-    const { endpoints } = reportWire.decode(value);
-    await this.#change((map) => withShard(map, { ...shard, endpoints }));
+    const { endpoints, newer } = reportWire.decode(value);
+    await this.#change((map) => withShard(map, { shard: { ...shard, endpoints }, known: newer }));
   }
 
   async #remove(text: string): Promise<void> {
