@@ -77,11 +77,12 @@ async function measure(shards: number): Promise<Cost> {
     }
     const router = new ShardRouter(root, access);
     await router.refresh();
-    // Every node gets the same warm-up, whatever the number of shards.
-    await write(router, { count: (writes / 6) * shards, shards });
+    // Every node gets the same warm-up, whatever the number of shards. V8 compiles for as long
+    // as 45,000 writes, and that fixed cost would weigh most where a node takes the fewest.
+    await write(router, { count: (writes * 2 * shards) / 3, shards, folder: "warm" });
     const before = nodes.map(({ pid }) => cpuMicrosOf(pid));
     const stored = await Promise.all(nodes.map((node) => bytesAt(node.etcd)));
-    await write(router, { count: writes, shards });
+    await write(router, { count: writes, shards, folder: "timed" });
     const spent = nodes.map(({ pid }, index) => cpuMicrosOf(pid) - (before[index] ?? 0));
     const grown = nodes.map(
       async (node, index) => (await bytesAt(node.etcd)) - (stored[index] ?? 0),
@@ -97,13 +98,13 @@ async function measure(shards: number): Promise<Cost> {
 /** One shard after the other, so that each batches as it would on a machine of its own. */
 async function write(
   router: ShardRouter,
-  { count, shards }: { count: number; shards: number },
+  { count, shards, folder }: { count: number; shards: number; folder: string },
 ): Promise<void> {
   for (let shard = 0; shard < shards; shard++) {
     let next = shard;
     const writers = Array.from({ length: writersPerShard }, async () => {
       while (next < count) {
-        const key = bytesFromText(`/p${next % prefixes}/${count}/${next}`);
+        const key = bytesFromText(`/p${next % prefixes}/${folder}/${next}`);
         next += shards;
         const request = { ...etcd.putRequestWire.empty(), key, value };
         await router.call(dataMethods.put, { request, repeatable: true });
