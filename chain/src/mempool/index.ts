@@ -16,4 +16,4 @@ export type {
   MempoolEffect,
   MempoolInput,
 } from "./model.ts";
-export type { MempoolRefusal, MempoolRefusalCode } from "./refusal.ts";
+export { mempoolFull, type MempoolRefusal, type MempoolRefusalCode } from "./refusal.ts";

@@ -88,7 +88,9 @@ function appHashAt(height: bigint): Uint8Array {
   return chain.state.latest().root;
 }
 
-async function aServer(): Promise<{ dial(): Promise<Socket>; stop(): Promise<void> }> {
+async function aServer(
+  mempool = { txsMax: 5000, bytesMax: 2 ** 30 },
+): Promise<{ dial(): Promise<Socket>; stop(): Promise<void> }> {
   const home = aHome();
   const applicationTable = await openTable(`${home}/application.db`);
   const store = await HostSnapshots.openStore({ disk: await openDisk(home), applicationTable });
@@ -99,6 +101,7 @@ async function aServer(): Promise<{ dial(): Promise<Socket>; stop(): Promise<voi
     genesis: { ...start, genesisTime: start.time, validators: [], appState, appHash: emptyBytes },
     applicationTable,
     versionsMax: 10,
+    mempool,
     create: (at) => createApplication({ ...at, crypto }),
     proofs: undefined,
     failed: (error) => assert.fail(String(error)),
@@ -174,6 +177,23 @@ describe("the ABCI server", () => {
     assert.equal(checked?.checkTx?.code, 0);
     assert.deepEqual(again, first);
   });
+
+  const sends = [0n, 1n, 2n, 3n].map((sequence) => new Chain().send({ sequence }));
+  const bytesOfTwo = 2 * Math.max(...sends.map(({ length }) => length));
+  for (const limit of [{ txsMax: 2 }, { bytesMax: bytesOfTwo }]) {
+    it(`refuses what a full mempool would drop, by ${Object.keys(limit).join("")}`, async () => {
+      await server.stop();
+      server = await aServer({ txsMax: 5000, bytesMax: 2 ** 30, ...limit });
+      socket = await server.dial();
+      const check = (at: number, type = 0): Asked => ({ checkTx: { tx: sends[at], type } });
+      const codesOf = async (...requests: readonly Asked[]) =>
+        (await ask(socket, ...requests)).map(({ checkTx }) => checkTx?.code);
+      await ask(socket, { initChain });
+      assert.deepEqual(await codesOf(check(0), check(3), check(1), check(2)), [0, 32, 0, 20]);
+      await ask(socket, finalize(1n, sends.slice(0, 1)), { commit: {} });
+      assert.deepEqual(await codesOf(check(1, 1), check(2), check(3)), [0, 0, 20]);
+    });
+  }
 
   it("raises no exception for what CometBFT's clients and peers can send", async () => {
     const huge = 2n ** 64n - 1n;

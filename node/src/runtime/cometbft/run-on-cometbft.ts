@@ -73,6 +73,7 @@ async function openHost(run: Run, { crypto, metrics, proofs, open }: Basics): Pr
     genesis,
     applicationTable,
     versionsMax: config.state.versionsMax,
+    mempool: config.mempool,
     create: (at) => createApplication({ ...at, crypto, node }),
     proofs,
     clock: systemClock,

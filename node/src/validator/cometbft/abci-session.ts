@@ -77,11 +77,9 @@ export class AbciSession {
     });
   }
 
-  async checkTx(request: CheckTxRequest): Promise<CheckTxResponse> {
+  checkTx(request: CheckTxRequest): Promise<CheckTxResponse> {
     this.#hasChecked = true;
-    const response = await this.#host.checkTx(request);
-    if (typeof response !== "string") return response;
-    return { ...failure, log: response, data: emptyBytes, gasWanted: 0n, gasUsed: 0n, events: [] };
+    return this.#host.checkTx(request);
   }
 
   /** Runs the node's own genesis, whose validators CometBFT would pass in another order. */

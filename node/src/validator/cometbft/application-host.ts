@@ -1,6 +1,6 @@
 /** The application with its table: what the embedded engine's drivers do for it, under CometBFT. */
 import type { Application, CheckTxRequest, CheckTxResponse } from "@pyralog/chain/abci";
-import { bytesFromText, textFromBytes, type Work } from "@pyralog/chain/base";
+import { bytesFromText, emptyBytes, textFromBytes, type Work } from "@pyralog/chain/base";
 import type { VersionedState } from "@pyralog/chain/merkle";
 import { consensusParamsKey } from "@pyralog/chain/modules";
 import {
@@ -17,12 +17,15 @@ import {
 } from "@pyralog/chain/types";
 import type { Clock, Log, ProofChecker, Table, Timers } from "#ports";
 import { loadState, ProofDriver } from "#validator/drivers";
+import { MempoolRoom, type CheckRefusal, type MempoolCapacity } from "./mempool-room.ts";
 import { PendingTxs } from "./pending-txs.ts";
 
 export interface HostParts {
   readonly genesis: GenesisDocument;
   readonly applicationTable: Table;
   readonly versionsMax: number;
+  /** As CometBFT has it. */
+  readonly mempool: MempoolCapacity;
   readonly create: (at: { state: VersionedState; time: Time | undefined }) => Application;
   readonly proofs: ProofChecker | undefined;
   readonly clock: Clock;
@@ -56,6 +59,7 @@ export class ApplicationHost {
   #state: VersionedState;
   #application: Application;
   readonly #proofs: ProofDriver;
+  readonly #room: MempoolRoom;
   readonly #subscribers: ((block: FinalizedBlock) => void)[] = [];
   /** Transactions on which execution had to stop. Their recheck fails, so CometBFT drops them. */
   #poisonous: ReadonlySet<string> = new Set();
@@ -68,6 +72,7 @@ export class ApplicationHost {
   private constructor(parts: HostParts, state: VersionedState) {
     this.parts = parts;
     this.#state = state;
+    this.#room = new MempoolRoom(parts.mempool);
     this.#application = this.#create();
     const settle: Application["settle"] = (verdicts) => this.#application.settle(verdicts);
     this.#proofs = new ProofDriver({ ...parts, application: { settle } });
@@ -105,6 +110,7 @@ export class ApplicationHost {
 
   /** Forgets all that is not committed: the next CometBFT has an empty mempool, and replays. */
   reset(): void {
+    this.#room.clear();
     this.#application = this.#create();
   }
 
@@ -132,27 +138,30 @@ export class ApplicationHost {
     this.#poisonous = new Set(txKeys(txs));
   }
 
-  /** Returns a reason instead where the application was not asked, or could not decide. */
-  async checkTx({ tx, kind }: CheckTxRequest): Promise<CheckTxResponse | string> {
-    if (!this.isInitialized) return "the node has no state yet: try again later";
+  async checkTx({ tx, kind }: CheckTxRequest): Promise<CheckTxResponse> {
+    if (!this.isInitialized)
+      return unchecked({ log: "the node has no state yet: try again later" });
+    const full = kind === "recheck" ? undefined : this.#room.refusalOf(tx);
+    if (full !== undefined) return unchecked(full);
     const key = txKey(tx);
     const response = this.#poisonous.has(key)
-      ? "the transaction cannot be executed"
+      ? unchecked({ log: "the transaction cannot be executed" })
       : await this.#checkWithProofs({ tx, key, kind });
-    if (typeof response !== "string" && response.code === 0) {
+    if (response.code === 0) {
+      this.#room.add(tx);
       this.pending.accepted({ key, tx, height: this.height, response });
     } else if (kind === "recheck") this.pending.remove(key);
     return response;
   }
 
-  async #checkWithProofs(request: CheckTxRequest): Promise<CheckTxResponse | string> {
+  async #checkWithProofs(request: CheckTxRequest): Promise<CheckTxResponse> {
     const response = this.#application.checkTx(request);
     if (response.owed === undefined) return response;
     try {
       await this.#proofs.settle(response.owed, "pool");
     } catch (error) {
       this.parts.log.write("error", "a transaction's proof cannot be checked", { err: error });
-      return "its proof cannot be checked at this moment: try again later";
+      return unchecked({ log: "its proof cannot be checked at this moment: try again later" });
     }
     return this.#application.checkTx(request);
   }
@@ -162,6 +171,7 @@ export class ApplicationHost {
       const time = { key: timeKey, value: bytesFromText(String(block.time)) };
       await this.parts.applicationTable.write([...this.#application.commit().batch, time]);
       this.#application.committed();
+      this.#room.clear();
       this.finalized = undefined;
       for (const subscriber of this.#subscribers) subscriber(block);
     });
@@ -174,4 +184,10 @@ export class ApplicationHost {
     this.finalized = undefined;
     return this.parts.create({ state: this.#state, time });
   }
+}
+
+/** The response where the application was not asked, or could not decide. */
+function unchecked(refusal: Partial<CheckRefusal> & Pick<CheckRefusal, "log">): CheckTxResponse {
+  const empty = { info: "", data: emptyBytes, gasWanted: 0n, gasUsed: 0n, events: [] };
+  return { ...empty, code: 1, codespace: "node", ...refusal };
 }

@@ -1,10 +1,12 @@
 /** CometBFT's RPC as typed values. What it does not have is `undefined`. */
 import { base64FromBytes, hexFromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import type { RpcCall } from "@pyralog/chain/light";
+import type { MempoolRefusalCode } from "@pyralog/chain/mempool";
 import { queryToText } from "@pyralog/chain/query";
 import * as types from "@pyralog/chain/types";
 import { PortError } from "#ports";
 import type { BlockMeta, IndexedTx, Page, Search, Submission } from "#validator/engine";
+import { fullCode } from "./mempool-room.ts";
 import { blockOf, indexedTxOf, metaOf, resultsOf, type NamedBlock } from "./rpc-results.ts";
 
 type Call = (call: RpcCall) => Promise<Result<unknown, string>>;
@@ -18,7 +20,12 @@ const isMissing = new RegExp(
     "must be less than or equal|must be greater|can't be greater than max",
   ].join("|"),
 );
-const isMempoolRefusal = /tx already exists|mempool is full|too large|too big|recheck/i;
+/** The embedded mempool's codes, by CometBFT's words. */
+const mempoolRefusals: readonly (readonly [MempoolRefusalCode, RegExp])[] = [
+  ["TX_IN_CACHE", /tx already exists/i],
+  ["MEMPOOL_FULL", /mempool is full|recheck/i],
+  ["TX_TOO_LARGE", /too large|too big/i],
+];
 
 export class CometRpc {
   readonly #call: Call;
@@ -105,15 +112,20 @@ export class CometRpc {
     const method = "broadcast_tx_sync";
     const answer = await this.#call({ method, params: { tx: base64FromBytes(tx) } });
     if (answer.kind === "refused") {
-      const { code, message } = isMempoolRefusal.test(answer.error)
-        ? { code: "MEMPOOL_REFUSED", message: answer.error }
-        : unavailable(method, answer.error);
+      const [known] = mempoolRefusals.find(([, words]) => words.test(answer.error)) ?? [];
+      const { code, message } =
+        known === undefined
+          ? unavailable(method, answer.error)
+          : { code: known, message: answer.error };
       return { hash, outcome: refused({ code, message }) };
     }
     const result = new types.JsonNode(answer.value);
     const [code, log, codespace] = ["code", "log", "codespace"].map((key) => result.get(key).value);
-    const data = result.get("data").hex();
-    return { hash, outcome: ok({ ...types.txResultFromJson({ code, log, codespace }), data }) };
+    const checked = types.txResultFromJson({ code, log, codespace });
+    if (checked.code === fullCode.code && checked.codespace === fullCode.codespace) {
+      return { hash, outcome: refused({ code: "MEMPOOL_FULL", message: checked.log }) };
+    }
+    return { hash, outcome: ok({ ...checked, data: result.get("data").hex() }) };
   }
 
   #at(method: string, height: bigint): Promise<types.JsonNode> {
