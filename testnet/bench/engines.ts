@@ -11,8 +11,7 @@ import { createSenders, genesisPatch } from "./network/senders.ts";
 import { signSendsFor } from "./network/sign-sends-for.ts";
 import { cpuMicrosOf } from "./network/usage.ts";
 
-/** All transfers together fit CometBFT's default mempool of 5,000. */
-const sendersCount = process.argv.includes("--small") ? 40 : 250;
+const sendersCount = process.argv.includes("--small") ? 40 : 1_000;
 const warmRounds = 6;
 const rounds = 12;
 
@@ -55,6 +54,7 @@ async function measure(engine: string): Promise<Figures> {
       txs,
       warmTxs: warmRounds * sendersCount,
       senders: sendersCount,
+      isPacedBySlowest: true,
       beginning: () => Promise.resolve(void (before = cometbftMicros())),
     });
     const cometbftMicrosPerTx = (cometbftMicros() - before) / (rounds * sendersCount);

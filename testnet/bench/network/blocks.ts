@@ -1,5 +1,5 @@
 /** Follows a chain's blocks over the RPC: how many transactions are in them, and how far apart. */
-import { timeFromRfc3339 } from "@pyralog/chain/types";
+import { JsonNode, timeFromRfc3339 } from "@pyralog/chain/types";
 import { createRpc, type Rpc } from "@pyralog/wallet-cli/client";
 
 interface Block {
@@ -10,13 +10,16 @@ interface Block {
 
 export class Blocks {
   readonly #rpc: Rpc;
+  readonly #executors: readonly Rpc[];
   readonly #blocks: Block[] = [];
   #height = 0;
   #refresh: Promise<void> | undefined;
   #refreshedMs = 0;
 
-  constructor(url: string) {
+  /** @param executors nodes that must have executed a block before it counts */
+  constructor(url: string, executors: readonly string[] = []) {
     this.#rpc = createRpc(url);
+    this.#executors = executors.map((one) => createRpc(one));
   }
 
   get list(): readonly Block[] {
@@ -38,10 +41,11 @@ export class Blocks {
 
   async #update(): Promise<void> {
     const from = this.#height + 1;
-    if ((await fetchHeight(this.#rpc)) < from) return;
+    const executed = Math.min(...(await Promise.all(this.#executors.map(fetchExecutedHeight))));
+    if (executed < from || (await fetchHeight(this.#rpc)) < from) return;
     const answer = await this.#rpc.call("blockchain", {
       minHeight: String(from),
-      maxHeight: String(from + 19),
+      maxHeight: String(Math.min(from + 19, executed)),
     });
     for (const meta of metasOf(answer).toReversed()) {
       if (meta.height !== this.#height + 1) continue;
@@ -56,6 +60,12 @@ export async function fetchHeight(rpc: Rpc): Promise<number> {
   const answer = await rpc.call("status", {});
   if (!isStatusAnswer(answer)) throw new Error("status: an answer of another shape");
   return Number(answer.sync_info.latest_block_height);
+}
+
+/** CometBFT stores a block, and shows it in `status`, before it is executed. */
+async function fetchExecutedHeight(rpc: Rpc): Promise<number> {
+  const info = new JsonNode(await rpc.call("abci_info", {})).get("response");
+  return Number(info.get("last_block_height").int64());
 }
 
 interface StatusAnswer {

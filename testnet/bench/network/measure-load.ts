@@ -20,10 +20,16 @@ export async function measureLoad(options: {
   readonly txs: readonly string[];
   readonly warmTxs: number;
   readonly senders: number;
+  /**
+   * Counts a block once every node has executed it, so that no mempool fills up. CometBFT's
+   * `broadcast_tx_async` does not report a transaction that is refused for that.
+   */
+  readonly isPacedBySlowest?: boolean;
   readonly beginning?: () => Promise<void>;
 }): Promise<LoadFigures> {
   const { nodes, txs, warmTxs, senders, beginning } = options;
-  const blocks = new Blocks(nodes[0]?.rpc ?? "");
+  const urls = nodes.map(({ rpc }) => rpc);
+  const blocks = new Blocks(urls[0] ?? "", options.isPacedBySlowest === true ? urls : []);
   const warm = txs.slice(0, warmTxs);
   await load({ nodes, txs: warm, senders, committed: () => blocks.committed() });
   await sleep(settleMs);
