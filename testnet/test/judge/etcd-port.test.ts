@@ -201,6 +201,14 @@ describe(`the data port of an etcd${missing}`, function () {
     await assert.rejects(add("/o", activeActive), /the node's own keys/);
   });
 
+  it("refuses shards by name", async () => {
+    const [request, response] = [etcd.shardRequestWire, etcd.shardsResponseWire];
+    for (const name of ["Map", "Join", "List", "Add", "Move", "Remove"]) {
+      const method = { path: `/pyralog.cluster.v1.Shards/${name}`, request, response };
+      await assert.rejects(node.through.call(method, request.empty()), /engine = "etcd": shards/);
+    }
+  });
+
   function aFile(name: string, text: string): string {
     writeFileSync(join(folder, name), text);
     return join(folder, name);

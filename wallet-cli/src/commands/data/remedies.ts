@@ -14,6 +14,7 @@ const remedies = new Map([
       "config/agent_key.json after a restore",
   ],
   ["key is held by a transaction across clusters", "Try again once the chain has decided it"],
+  ["unknown service pyralog.cluster.v1.Shards", "This is etcd or an older node: it has no shards"],
   [
     "unknown service pyralog.cluster",
     "This is etcd itself; name the node's data port, its cluster.proxy_laddr, with --endpoint",

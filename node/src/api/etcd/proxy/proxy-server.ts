@@ -28,6 +28,8 @@ export interface ProxyServerOptions extends Omit<EtcdServerOptions, "backend" | 
 const etcdServices = /^\/(?:etcdserverpb|v3lockpb|v3electionpb)\./;
 /** Bulk streams and partitions exist only in the embedded engine. */
 const ownServices = /^\/pyralog\.cluster\.v1\.(?:Across|Replication|Crdt|Discovery|Ids)\//;
+const shardService = "/pyralog.cluster.v1.Shards/";
+const refuseShards: Check = () => Promise.reject(new ClusterError("ENGINE_UNSUPPORTED", "shards"));
 
 export function createProxyServer(options: ProxyServerOptions): EtcdServer {
   const { member, replicator, ids, hostNames = [], directory, ...listener } = options;
@@ -43,6 +45,7 @@ export function createProxyServer(options: ProxyServerOptions): EtcdServer {
     if (etcdServices.test(path)) methods[path] = checked(upstream.relayed(path, method), check);
     else if (ownServices.test(path)) methods[path] = checked(method, check ?? administered);
     else if (path.startsWith("/grpc.health.")) methods[path] = method;
+    else if (path.startsWith(shardService)) methods[path] = checked(method, refuseShards);
   }
   const gateway = createGateway(handler, { ...listener, isTls: !!listener.tls, hostNames });
   return new GrpcServer({
