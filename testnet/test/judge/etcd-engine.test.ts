@@ -158,10 +158,12 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
       ...parts,
       ...order,
     );
-    await until(isSubmitted);
-    // Without one of its two validators the chain cannot decide.
-    process.kill(nodeOf(0).pid, "SIGSTOP");
     try {
+      // Without etcd c1 cannot vote, and without c0 the chain cannot decide.
+      await etcd.pausedDuring(async () => {
+        await until(isSubmitted);
+        process.kill(nodeOf(0).pid, "SIGSTOP");
+      });
       await until(async () => (await post("kv/range", { body: range, token })).count === "1");
       await etcd.kill(await etcd.leader());
       await shows(() => through("get /stock/7"), "/stock/7\nfree\n");
@@ -222,9 +224,10 @@ describe(`an embedded cluster and one on etcd${missing}`, function () {
   }
 
   async function isSubmitted(): Promise<boolean> {
-    const { result } = JSON.parse(await (await fetch(`${network.rpc(1)}/block`)).text());
-    const txs: readonly string[] = result.block.data.txs;
-    return txs.some((tx) => atob(tx).includes("MsgSubmit"));
+    const query = encodeURIComponent('"tx.height>0"');
+    const url = `${network.rpc(1)}/tx_search?query=${query}&per_page=100`;
+    const txs: readonly { tx: string }[] = JSON.parse(await (await fetch(url)).text()).result.txs;
+    return txs.some(({ tx }) => atob(tx).includes("MsgSubmit"));
   }
 
   async function post(

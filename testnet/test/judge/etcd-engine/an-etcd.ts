@@ -96,12 +96,27 @@ export class AnEtcd {
     return until(async () => (await Promise.all(this.urls.map(isHealthy))).every(Boolean));
   }
 
-  /** The place of its leader in `urls`. */
+  /** The place of its leader in `urls`, once it has one. */
   async leader(): Promise<number> {
-    const texts = await Promise.all(
-      this.urls.map(async (url) => (await fetch(`${url}/metrics`)).text()),
-    );
-    return texts.findIndex((text) => text.includes("\netcd_server_is_leader 1\n"));
+    let place = -1;
+    await until(async () => {
+      const texts = await Promise.all(
+        this.urls.map(async (url) => (await fetch(`${url}/metrics`)).text()),
+      );
+      place = texts.findIndex((text) => text.includes("\netcd_server_is_leader 1\n"));
+      return place >= 0;
+    });
+    return place;
+  }
+
+  /** Pauses all members while the work runs. */
+  async pausedDuring(work: () => Promise<void>): Promise<void> {
+    for (const member of this.#members) member.kill("SIGSTOP");
+    try {
+      await work();
+    } finally {
+      for (const member of this.#members) member.kill("SIGCONT");
+    }
   }
 
   async kill(at: number): Promise<void> {
