@@ -18,7 +18,7 @@ import {
   type ExternalEtcd,
 } from "@pyralog/node/cluster/external-etcd";
 import type { FollowerParts } from "@pyralog/node/cluster/drivers";
-import { EtcdSignRecord, foundGroup } from "@pyralog/node/federation/sign-group";
+import { EtcdSignRecord, foundGroup, signGroupLimits } from "@pyralog/node/federation/sign-group";
 import { openDisk, systemClock, systemEntropy, systemTimers } from "@pyralog/node/io";
 import { AnEtcd, etcdctl, missing, requireEtcd, succeeds, until } from "./etcd-engine/an-etcd.ts";
 
@@ -197,10 +197,42 @@ describe(`nodes that share an etcd${missing}`, function () {
     const part = { ...aPart(2, []), txn: { compare: [isSold], success: [], failure: [] } };
     await order(first, { height: 2n, outcomes: [{ id: 1n, isCommitted: true }], parts: [part] });
     assert.deepEqual(votesOf(first), ["yes"]);
+    const locked = first.revision;
     const waiting = second.writeShared({ put: { ...etcd.putRequestWire.empty(), key } });
     await order(first, { height: 3n, outcomes: [{ id: 2n, isCommitted: false }] });
-    const { revision } = first;
-    assert.ok(((await waiting).header?.revision ?? 0n) > revision);
+    const { revision } = (await waiting).header ?? assert.fail();
+    const partsAt = async (at: bigint): Promise<number> => {
+      const parts = {
+        from: "/same-own/state/n/across/part/",
+        to: "/same-own/state/n/across/part0",
+      };
+      return (await first.client.call(rangeMethod, rangeOf(parts, { revision: at }))).kvs.length;
+    };
+    assert.deepEqual([await partsAt(locked), await partsAt(revision)], [1, 0]);
+  });
+
+  const stopDuring = async (count: number): Promise<void> => {
+    const member = await aNode(`stop${count}.a`);
+    const { client } = member;
+    const call = client.call.bind(client);
+    const reached = Promise.withResolvers<void>();
+    let [left, running, isStopped] = [count, 0, false];
+    client.call = async (method, request) => {
+      if (isStopped) throw new EtcdError({ code: "ETCD_UNREACHABLE", message: "stopped" });
+      running++;
+      if (--left === 0) reached.resolve();
+      return call(method, request).finally(() => running--);
+    };
+    await reached.promise;
+    await member.stop();
+    isStopped = true;
+    assert.equal(running, 0, `after request ${count}`);
+    client.close();
+    await assert.rejects(call(rangeMethod, rangeOf({ from: "a", to: "b" })), /closed/);
+  };
+
+  it("sends nothing more once it has stopped, whichever request was under way", async () => {
+    await Promise.all([1, 2, 3, 4, 5, 6].map((count) => stopDuring(count)));
   });
 
   it("finds a write that went around the port while no node ran", async () => {
@@ -237,10 +269,17 @@ describe(`nodes that share an etcd${missing}`, function () {
 
   it("shares a sign record that one member swaps, and that a loss does not reset", async () => {
     const metrics = { count: () => undefined, set: () => undefined, observe: () => undefined };
+    // A slow machine must not make a request time out.
+    const timers = {
+      ...systemTimers,
+      after: (delayMs: number, task: () => void) =>
+        systemTimers.after(delayMs === signGroupLimits.requestMsMax ? 60_000 : delayMs, task),
+    };
     const aSigner = async (node: string): Promise<EtcdSignRecord> => {
       const [client, disk] = [aClient("/sign/"), await openDisk(join(folder, `sign-${node}`))];
       const record = new EtcdSignRecord({
         ...world,
+        timers,
         client,
         disk,
         metrics,
@@ -261,6 +300,7 @@ describe(`nodes that share an etcd${missing}`, function () {
     assert.equal((await first.swap({ expected, record: Uint8Array.of(1) })).kind, "swapped");
     assert.equal((await second.swap({ expected, record: Uint8Array.of(2) })).kind, "unavailable");
     await until(() => first.handOver("b") === "b" && second.leads);
+    await first.close();
     await succeeds(etcdctl(server.endpoints, "del /sign/record"));
     const again = await aSigner("a");
     await until(async () => (await recordsUnder("/sign/election/nodes/")).length === 2);

@@ -53,6 +53,7 @@ export class BypassDetector {
   /** The revision stored in etcd; undefined unless this node leads and has read it. */
   #saved: bigint | undefined;
   #lines = 0;
+  #stops = 0;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -64,7 +65,9 @@ export class BypassDetector {
     const { client, follower } = this.#parts;
     this.#lines = 0;
     if (this.#saved === undefined) {
+      const stops = this.#stops;
       const { kvs } = await client.call(rangeMethod, rangeOf(singleKey(this.#key)));
+      if (stops !== this.#stops) return;
       const text = kvs[0] === undefined ? "" : latin1FromBytes(kvs[0].value);
       this.#saved = /^\d{1,18}$/.test(text) ? BigInt(text) : 0n;
       this.#watch(this.#saved === 0n ? follower.head.revision : this.#saved);
@@ -86,6 +89,7 @@ export class BypassDetector {
   }
 
   stop(): void {
+    this.#stops++;
     for (const { stop } of this.#watches.values()) stop.abort();
     this.#watches.clear();
     [this.#saved, this.#shared] = [undefined, undefined];

@@ -57,6 +57,7 @@ export class Election {
   #readAtMs = 0;
   #lease = 0n;
   #reported: string | undefined;
+  #polling: Promise<unknown> = Promise.resolve();
   #isClosed = false;
 
   constructor(options: ElectionOptions) {
@@ -78,11 +79,12 @@ export class Election {
     const { client, timers, everyMs, polled } = this.#options;
     while (!this.#isClosed) {
       try {
-        await this.#poll();
+        await (this.#polling = this.#poll());
       } catch (error) {
         if (!(error instanceof EtcdError)) throw error;
         if (!this.#isClosed) client.report(error);
       }
+      if (this.#isClosed) return;
       polled();
       await sleep(timers, everyMs);
     }
@@ -101,6 +103,8 @@ export class Election {
   async close(): Promise<void> {
     const { client, prefix, node } = this.#options;
     this.#isClosed = true;
+    // A poll that is under way could put the key back.
+    await Promise.allSettled([this.#polling]);
     const key = bytesFromText(`${prefix}nodes/${node}`);
     const requestDeleteRange = { ...etcd.deleteRangeRequestWire.empty(), key };
     const success = [operationOf({ requestDeleteRange })];
@@ -128,7 +132,7 @@ export class Election {
     await this.#read();
     const { leader } = this.#view;
     const chosen = leader === undefined || leader === node ? choose(this.#view) : undefined;
-    if (chosen !== undefined && chosen !== leader) await this.appoint(chosen);
+    if (!this.#isClosed && chosen !== undefined && chosen !== leader) await this.appoint(chosen);
   }
 
   async #read(): Promise<void> {

@@ -78,7 +78,9 @@ export class EtcdMember {
   #leads = false;
   #indexSaved: number;
   #saving = Promise.resolve();
-  #isOnDuty = false;
+  #duties: Promise<void> | undefined;
+  #writing = Promise.resolve();
+  #isStopping = false;
   #cancelTick: () => void = () => undefined;
 
   constructor(options: EtcdMemberOptions, indexSeen: number) {
@@ -107,7 +109,10 @@ export class EtcdMember {
       report: () => "",
       choose: () => node,
       polled: () => {
-        if (!this.#isOnDuty) this.#doDuties().catch(options.failed);
+        if (this.#isStopping) return;
+        this.#duties ??= this.#doDuties()
+          .catch(options.failed)
+          .finally(() => (this.#duties = undefined));
       },
     });
   }
@@ -134,21 +139,25 @@ export class EtcdMember {
   async start(): Promise<void> {
     const { failed } = this.#options;
     await this.#log.start(failed);
-    this.#writer.run().catch(failed);
+    this.#writing = this.#writer.run().catch(failed);
     this.#election.run().catch(failed);
     this.#tick();
   }
 
-  /** An entry that is under way is left to the other nodes, or to the next start. */
+  /**
+   * Resolves when the node writes nothing more, to etcd or to its disk. An entry that is under way
+   * is left to the other nodes, or to the next start.
+   */
   async stop(): Promise<void> {
+    this.#isStopping = true;
     this.#cancelTick();
     this.#resign();
     this.#blocked.close();
     const isOpen = (): boolean => this.#log.head.phase === phase.open;
     await this.#log.changes.until(isOpen, externalEtcdLimits.retryMs);
     this.#writer.close();
-    this.#log.close();
-    await Promise.all([this.#election.close(), this.#saveIndex()]);
+    const closed = [this.#log.close(), this.#election.close(), this.#saveIndex()];
+    await Promise.all([...closed, this.#writing, this.#duties]);
   }
 
   async propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
@@ -253,7 +262,6 @@ export class EtcdMember {
   }
 
   async #doDuties(): Promise<void> {
-    this.#isOnDuty = true;
     try {
       await this.#log.barrier();
       if (this.#election.leads && !this.#leads) await this.#takeLead();
@@ -262,18 +270,16 @@ export class EtcdMember {
     } catch (error) {
       if (error instanceof EtcdError) this.client.report(error);
       else if (!(error instanceof ClusterError)) throw error;
-    } finally {
-      this.#isOnDuty = false;
     }
   }
 
   async #takeLead(): Promise<void> {
-    if (this.machine.across.waiting().length > 0) {
+    if (!this.#isStopping && this.machine.across.waiting().length > 0) {
       const answer = await this.#writer.propose({ request: {}, isNewLeader: true });
       if (answer.kind === "refused") return;
     }
     this.#term++;
-    this.#leads = true;
+    this.#leads = !this.#isStopping;
   }
 
   #resign(): void {

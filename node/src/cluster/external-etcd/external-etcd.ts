@@ -70,6 +70,9 @@ export class ExternalEtcd {
   ): Promise<Response> {
     const { clock, timers, waiting } = this.#world;
     const endMs = clock.monotonicMs() + callMsMax;
+    if (this.#isClosed) {
+      throw new EtcdError({ code: "ETCD_UNREACHABLE", message: "the client of etcd is closed" });
+    }
     for (;;) {
       const round = await this.#askEach((client) => client.call(method, request));
       if (round.kind === "ok") return round.value;

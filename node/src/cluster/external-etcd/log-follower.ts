@@ -59,6 +59,7 @@ export class LogFollower {
   #watch = new AbortController();
   #barrier: Promise<void> = Promise.resolve();
   #nextBarrier: Promise<void> | undefined;
+  #following = Promise.resolve();
   #loadedAt = 0n;
   #isApplying = false;
   #isClosed = false;
@@ -80,12 +81,14 @@ export class LogFollower {
   /** Resolves once the state is loaded. @throws EtcdError */
   async start(failed: (error: unknown) => void): Promise<void> {
     await this.#load();
-    this.#follow().catch(failed);
+    this.#following = this.#follow().catch(failed);
   }
 
-  close(): void {
+  close(): Promise<void> {
     this.#isClosed = true;
     this.#watch.abort();
+    this.changes.notify();
+    return this.#following;
   }
 
   /** Resolves when all that was logged before is applied. @throws EtcdError, ClusterError */
@@ -102,11 +105,12 @@ export class LogFollower {
   /** Waits for the watch to bring a revision of the head. @throws ClusterError */
   async reach(revision: bigint): Promise<void> {
     const isReached = (): boolean => this.head.revision >= revision;
-    if (await this.changes.until(isReached, watchLagMsMax)) return;
-    if (!this.#isApplying) this.#watch.abort();
-    if (!(await this.changes.until(isReached, callMsMax - watchLagMsMax))) {
-      throw new ClusterError("TIMEOUT");
+    const isOver = (): boolean => isReached() || this.#isClosed;
+    if (!(await this.changes.until(isOver, watchLagMsMax))) {
+      if (!this.#isApplying) this.#watch.abort();
+      await this.changes.until(isOver, callMsMax - watchLagMsMax);
     }
+    if (!isReached()) throw new ClusterError("TIMEOUT");
   }
 
   async #catchUp(): Promise<void> {

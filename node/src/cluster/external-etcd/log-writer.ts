@@ -134,7 +134,8 @@ export class LogWriter {
       } catch (error) {
         if (error instanceof EtcdError) client.report(error);
         else if (!(error instanceof ClusterError || error instanceof Overtaken)) throw error;
-        if (!(error instanceof Overtaken)) await sleep(timers, retryMs);
+        if (error instanceof Overtaken) continue;
+        await follower.changes.until(() => this.#isClosed, retryMs);
       }
     }
   }

@@ -72,7 +72,7 @@ export class EtcdSignRecord implements SharedRecord {
   #listener: SharedRecordListener | undefined;
   #ownReport: (() => OwnReport) | undefined;
   #isFounded = false;
-  #isRefreshing = false;
+  #refreshing: Promise<void> | undefined;
 
   constructor(options: Options) {
     this.#options = options;
@@ -87,7 +87,9 @@ export class EtcdSignRecord implements SharedRecord {
       },
       choose: (view) => signerOf(view, options.node),
       polled: () => {
-        if (!this.#isRefreshing) this.#refresh().catch(options.failed);
+        this.#refreshing ??= this.#refresh()
+          .catch(options.failed)
+          .finally(() => (this.#refreshing = undefined));
         this.#listener?.review();
       },
     });
@@ -128,6 +130,8 @@ export class EtcdSignRecord implements SharedRecord {
   async close(): Promise<void> {
     if (this.#ownReport !== undefined) await this.#within(this.#election.close());
     this.#options.client.close();
+    // It may be writing the group's file.
+    if (this.#refreshing !== undefined) await this.#within(this.#refreshing);
   }
 
   async read(): Promise<SignRevision | undefined> {
@@ -158,7 +162,6 @@ export class EtcdSignRecord implements SharedRecord {
   }
 
   async #refresh(): Promise<void> {
-    this.#isRefreshing = true;
     try {
       if (!this.#isFounded) await this.#found();
       // The signer learns of a change by its next swap.
@@ -167,8 +170,6 @@ export class EtcdSignRecord implements SharedRecord {
     } catch (error) {
       if (!(error instanceof EtcdError)) throw error;
       this.#options.client.report(error);
-    } finally {
-      this.#isRefreshing = false;
     }
   }
 
