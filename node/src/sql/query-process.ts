@@ -32,7 +32,7 @@ export class QueryProcess {
     this.#child.on("message", (message: FromChild) => this.#hear(message));
     this.ended = new Promise((resolve) => {
       const end = (why: string): void => {
-        this.kill(new SqlError("SQL_FAILED", `the query's process ended (${why})`));
+        this.kill(processEnded(why));
         resolve();
       };
       this.#child.once("close", (code, signal) => end(signal ?? `exit code ${code}`));
@@ -99,6 +99,14 @@ function residentBytes({ pid }: ChildProcess): number {
   } catch {
     return 0;
   }
+}
+
+function processEnded(why: string): SqlError {
+  return new SqlError(
+    "SQL_FAILED",
+    `the query's process ended (${why}), most often because the machine is short of memory; ` +
+      "try again, read a longer prefix, or lower max_queries under [sql] in config.toml",
+  );
 }
 
 function timeExceeded(timeoutMs: number): SqlError {

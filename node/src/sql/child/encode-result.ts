@@ -15,17 +15,35 @@ export async function encodeResult(
     const type = result.columnType(index);
     return { name, type: type.alias ?? type.toString() };
   });
+  const converter = converterOf(duckDb);
   const rows: string[] = [];
   let bytes = 0;
   for await (const chunk of result) {
     for (let index = 0; index < chunk.rowCount; index++) {
-      const row = JSON.stringify(chunk.convertRowValues(index, duckDb.JsonDuckDBValueConverter));
+      const row = JSON.stringify(chunk.convertRowValues(index, converter));
       bytes += Buffer.byteLength(row) + framingBytes;
       if (bytes > bytesMax) throw tooLarge(bytesMax);
       rows.push(row);
     }
   }
   return etcd.sqlResponseWire.encode({ columns, rows, revisions: [] });
+}
+
+/** The library prints the infinities of these three types as the furthest dates. */
+function converterOf(duckDb: typeof DuckDb): DuckDb.DuckDBValueConverter<DuckDb.Json> {
+  const { DuckDBDateValue, DuckDBTimestampSecondsValue, DuckDBTimestampMillisecondsValue } = duckDb;
+  return (...[value, type, converter]) => {
+    if (value instanceof DuckDBDateValue && !value.isFinite) return infinity(value.days);
+    if (value instanceof DuckDBTimestampSecondsValue && !value.isFinite)
+      return infinity(value.seconds);
+    if (value instanceof DuckDBTimestampMillisecondsValue && !value.isFinite)
+      return infinity(value.millis);
+    return duckDb.JsonDuckDBValueConverter(value, type, converter);
+  };
+}
+
+function infinity(sinceEpoch: number | bigint): string {
+  return sinceEpoch < 0 ? "-infinity" : "infinity";
 }
 
 function tooLarge(bytesMax: number): SqlError {

@@ -55,6 +55,21 @@ describe("a query's DuckDB", () => {
     assert.deepEqual(rows, [["2024-07-01 00:00:00+00"]]);
   });
 
+  it("prints infinite dates and timestamps as such, also inside other values", async () => {
+    const types = [
+      "date",
+      "timestamp",
+      "timestamptz",
+      "timestamp_s",
+      "timestamp_ms",
+      "timestamp_ns",
+    ];
+    const columns = types.map((type) => `['infinity', '-infinity', null]::${type}[]`);
+    const { rows } = await answer(`select ${columns.join()}, 'infinity'::date, date '2024-07-01'`);
+    const infinite = types.map(() => ["infinity", "-infinity", null]);
+    assert.deepEqual(rows, [[...infinite, "infinity", "2024-07-01"]]);
+  });
+
   it("finds prefixes wherever the parser does, and nowhere else", async () => {
     const { prefixes } = await open(`
       with a as (from RECORDS('/it''s/')) -- records('/comment/')
