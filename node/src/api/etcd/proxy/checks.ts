@@ -3,13 +3,20 @@ import { defined, latin1FromBytes } from "@pyralog/chain/base";
 import {
   bytes as bytesField,
   CodecError,
+  embedded,
   etcd,
   message as messageOf,
   type Message,
 } from "@pyralog/chain/codec";
 import { GrpcError } from "@pyralog/grpc";
 import type { Caller } from "#api/grpc";
-import { overlaps, type EtcdMember, type Write, type Written } from "#cluster/external-etcd";
+import {
+  overlaps,
+  singleKey,
+  type EtcdMember,
+  type Write,
+  type Written,
+} from "#cluster/external-etcd";
 import { writtenRanges } from "#cluster/machine";
 import {
   checkDeleteRangeRequest,
@@ -17,6 +24,7 @@ import {
   checkTxnRequest,
   ClusterError,
   isReadOnly,
+  type KeyRange,
 } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
 import type { Replicator } from "#federation/replication";
@@ -36,8 +44,12 @@ export type Check = (request: Uint8Array, caller: Caller) => Promise<Uint8Array 
 /** After these the write has had no effect, and the home of its keys has changed. */
 const rerouted: ReadonlySet<string> = new Set(["NOT_LEADER", "REPLICA_NOT_HOME", "REPLICA_MOVING"]);
 
-/** The first field of both a lock request and a campaign. */
+/** The first field of a lock request and a campaign, and the key of an unlock request. */
 const nameWire = messageOf("pyralog.cluster.RecipeName", { name: bytesField(1) });
+/** The first field of a proclamation and a resignation. */
+const leaderWire = messageOf("pyralog.cluster.RecipeLeader", {
+  leader: embedded(1, messageOf("pyralog.cluster.RecipeKey", { key: bytesField(2) })),
+});
 
 /** By path. */
 export function checksOf(parts: CheckParts): Readonly<Record<string, Check>> {
@@ -105,13 +117,25 @@ async function write(
 
 /** etcd writes the keys of its locks and elections itself, so they cannot be shared. */
 function recipeChecks({ member }: CheckParts): Readonly<Record<string, Check>> {
-  const check: Check = async (bytes) => {
-    const name = latin1FromBytes(decoded(nameWire, bytes).name);
+  const check = async (range: KeyRange): Promise<void> => {
     await member.readBarrier();
-    if (!member.isShared(rangeOfPrefix(`${name}/`))) return;
+    if (!member.isShared(range)) return;
     throw new ClusterError("ENGINE_UNSUPPORTED", "a lock or election under a shared prefix");
   };
-  return { "/v3lockpb.Lock/Lock": check, "/v3electionpb.Election/Campaign": check };
+  const byName: Check = (bytes) => check(rangeOfPrefix(`${nameIn(bytes)}/`));
+  const byLeader: Check = (bytes) =>
+    check(singleKey(latin1FromBytes(decoded(leaderWire, bytes).leader.key)));
+  return {
+    "/v3lockpb.Lock/Lock": byName,
+    "/v3lockpb.Lock/Unlock": (bytes) => check(singleKey(nameIn(bytes))),
+    "/v3electionpb.Election/Campaign": byName,
+    "/v3electionpb.Election/Proclaim": byLeader,
+    "/v3electionpb.Election/Resign": byLeader,
+  };
+}
+
+function nameIn(bytes: Uint8Array): string {
+  return latin1FromBytes(decoded(nameWire, bytes).name);
 }
 
 /** The node answers these itself, to those whom etcd allows it. */
