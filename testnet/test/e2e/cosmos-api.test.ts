@@ -12,6 +12,7 @@ import { systemClock, systemTimers } from "@pyralog/node/io";
 import { createNetwork } from "@pyralog/node/validator/app";
 import type { ChainAccess } from "@pyralog/node/validator/engine";
 import { routesOf } from "../../../node/src/api/cosmos/routes.ts";
+import { txWires } from "../../../node/src/api/cosmos/wires.ts";
 import { MemoryChain } from "../../../node/test/api/comet/memory-chain.ts";
 import { alice, bob, Chain, funds } from "../kit/index.ts";
 
@@ -26,6 +27,7 @@ async function read(response: Promise<Response>, path: string): Promise<unknown>
 
 describe("Cosmos REST and gRPC", () => {
   const errors: unknown[] = [];
+  const senders: unknown[] = [];
   const balancePath = `/cosmos/bank/v1beta1/balances/${bob.address}/by_denom?denom=apyr`;
   let chain: Chain;
   let servers: readonly RpcServer[];
@@ -47,7 +49,9 @@ describe("Cosmos REST and gRPC", () => {
       },
       pool: {
         ...blocks.backend.pool,
-        submit(tx) {
+        submit(tx, client) {
+          senders.push(client);
+          if (tx.join() === "0") throw new Error("unforeseen");
           const isNew = !pending.has(tx.join());
           pending.add(tx.join());
           const outcome = isNew
@@ -144,6 +148,20 @@ describe("Cosmos REST and gRPC", () => {
       const { balance } = await client.call(method, { address: bob.address, denom: "apyr" });
       assert.equal(balance?.amount, funds.toString());
       await assert.rejects(client.call(method, { address: "x", denom: "apyr" }), { status: 3 });
+    } finally {
+      client.close();
+    }
+  });
+
+  it("names a gRPC caller to the pool by its address, and says nothing of etcd", async () => {
+    const client = new GrpcClient({ url: `http://127.0.0.1:${ports[1]}` });
+    const method = { path: "/cosmos.tx.v1beta1.Service/BroadcastTx", ...txWires.BroadcastTx };
+    try {
+      await client.call(method, { txBytes: bytesFromText("by gRPC"), mode: 2 });
+      assert.equal(senders.at(-1), "127.0.0.1");
+      const failing = client.call(method, { txBytes: new Uint8Array(1), mode: 2 });
+      await assert.rejects(failing, { status: 13, message: "internal error" });
+      assert.equal(errors.splice(0).length, 1);
     } finally {
       client.close();
     }

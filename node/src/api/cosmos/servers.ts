@@ -1,6 +1,6 @@
 /** Cosmos REST and gRPC, over one list of methods. */
 import { GrpcServer, type Method } from "#api/grpc";
-import type { RpcServer } from "#api/http";
+import { rpcLimits, type RpcServer } from "#api/http";
 import { createNetwork } from "#validator/app";
 import type { ChainAccess } from "#validator/engine";
 import { knownTypes } from "./gateway-json.ts";
@@ -29,6 +29,8 @@ export function cosmosServers(
         ...listen,
         methods: Object.fromEntries(methods.map((method) => [method.path, grpcMethod(method)])),
         messageBytesMax: bodyBytesMax,
+        connectionsMax: rpcLimits.connectionsMax,
+        reword: (message) => message.replace(/^etcdserver: /, ""),
         log: world.log,
         statusOf,
       });
@@ -48,7 +50,8 @@ function grpcMethod(method: CosmosMethod): Method {
     isRepeatable: () => !method.path.endsWith("/BroadcastTx"),
     async answer(request, caller) {
       const asked = caller.header(heightHeader);
-      const { response, height } = await method.answer({ request, height: asked, client: "grpc" });
+      const client = caller.remoteAddress ?? "";
+      const { response, height } = await method.answer({ request, height: asked, client });
       caller.setHeader(heightHeader, height.toString());
       return response;
     },

@@ -20,6 +20,7 @@ const timerMsMax = 2 ** 31 - 1;
 
 export class GrpcCall {
   readonly commonName: string | undefined;
+  readonly remoteAddress: string | undefined;
   /** Resolves when the response has been sent whole, or the client is gone. */
   readonly closed: Promise<void>;
   /** Called for each message that is received. */
@@ -41,6 +42,7 @@ export class GrpcCall {
 
   constructor({ transport, requests, replies }: CallOptions) {
     this.commonName = transport.commonName;
+    this.remoteAddress = transport.remoteAddress;
     this.#transport = transport;
     this.#replies = replies;
     this.#inbox = new Inbox({ transport, budget: requests, fail: (error) => this.fail(error) });

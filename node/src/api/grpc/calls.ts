@@ -23,6 +23,7 @@ export interface MethodCounts {
 }
 
 const sweepMs = 1000;
+const holdsNothing = (): void => undefined;
 
 export class Calls {
   readonly #options: CallsOptions;
@@ -57,18 +58,22 @@ export class Calls {
     return { status: statusCode.unimplemented, message };
   }
 
+  /** Counts large headers as request bytes. Returns what releases them, unless they do not fit. */
+  holdHeaders(bytes: number): (() => void) | undefined {
+    if (bytes <= limits.headerBytesAlways) return holdsNothing;
+    if (!this.#requests.hasRoomFor(bytes)) return undefined;
+    this.#requests.add(bytes);
+    return () => this.#requests.add(-bytes);
+  }
+
   /** Never rejects. */
   async serve(path: string, transport: Transport): Promise<void> {
     const method = this.method(path);
     if (method === undefined) return transport.finish(this.unknown(path));
     if (this.#stopped !== undefined) return transport.finish(this.#stopped);
     if (this.#calls.size >= limits.callsMax) return transport.finish(tooManyRequests());
-    const { headerBytes = 0 } = transport.source;
-    const heldBytes = headerBytes > limits.headerBytesAlways ? headerBytes : 0;
-    if (heldBytes > 0 && !this.#requests.hasRoomFor(heldBytes)) {
-      return transport.finish(tooManyRequests());
-    }
-    this.#requests.add(heldBytes);
+    const releaseHeaders = this.holdHeaders(transport.source.headerBytes ?? 0);
+    if (releaseHeaders === undefined) return transport.finish(tooManyRequests());
     const counts = this.#countsOf(path);
     counts.started++;
     const call = new GrpcCall({ transport, requests: this.#requests, replies: this.#replies });
@@ -82,7 +87,7 @@ export class Calls {
     counts.handled.set(status, (counts.handled.get(status) ?? 0) + 1);
     await call.closed;
     call.release();
-    this.#requests.add(-heldBytes);
+    releaseHeaders();
     this.#calls.delete(call);
   }
 

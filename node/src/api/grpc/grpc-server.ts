@@ -9,24 +9,33 @@ import { TLSSocket } from "node:tls";
 import { http2Limits, type Http2Stream } from "#api/http2";
 import { Calls, type CallsOptions } from "./calls.ts";
 import type { TlsSettings } from "./certificates.ts";
+import { Exchanges, type ExchangesOptions } from "./exchanges.ts";
 import { GrpcTransport } from "./grpc-transport.ts";
-import { exchangeFromHttp1, exchangeFromHttp2, type HttpExchange } from "./http-exchange.ts";
+import { exchangeFromHttp1, exchangeFromHttp2 } from "./http-exchange.ts";
 import { Http2Socket } from "./http2-socket.ts";
 import { grpcLimits as limits } from "./limits.ts";
 import { Listener } from "./listener.ts";
 
-export interface GrpcServerOptions extends CallsOptions {
+export interface GrpcServerOptions extends CallsOptions, ExchangesOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsSettings | undefined;
   readonly messageBytesMax: number;
-  /** Answers what is not gRPC. */
-  readonly http?: (exchange: HttpExchange, calls: Calls) => Promise<void>;
+  /** For a port that shares the process's file descriptors with the data port. */
+  readonly connectionsMax?: number;
+  /** Changes the message of a status. The server's own are in etcd's words. */
+  readonly reword?: (message: string) => string;
+}
+
+interface Peer {
+  readonly commonName: string | undefined;
+  readonly remoteAddress: string | undefined;
 }
 
 export class GrpcServer {
   readonly #options: GrpcServerOptions;
   readonly #calls: Calls;
+  readonly #exchanges: Exchanges;
   readonly #listener: Listener;
   readonly #connections = new Set<Http2Socket>();
   /** A stream may keep its request open, and an idle connection stays, as with etcd. */
@@ -42,7 +51,7 @@ export class GrpcServer {
     // Without a listener for "upgrade", a request that offers one is served like any other.
     this.#http1.on("request", (request, response) => {
       const commonName = commonNameOf(request.socket);
-      this.#serveHttp({ ...exchangeFromHttp1(request, response), commonName });
+      void this.#exchanges.serve({ ...exchangeFromHttp1(request, response), commonName });
     });
     this.#listener = new Listener({
       ...options,
@@ -50,6 +59,7 @@ export class GrpcServer {
       http2: (socket) => this.#welcome(socket),
     });
     this.#calls = new Calls(options);
+    this.#exchanges = new Exchanges(options, this.#calls);
   }
 
   /** @throws the system's error where it cannot listen. */
@@ -74,42 +84,33 @@ export class GrpcServer {
   }
 
   #welcome(socket: Socket): void {
-    const commonName = commonNameOf(socket);
+    const peer = { commonName: commonNameOf(socket), remoteAddress: socket.remoteAddress };
     const connection = new Http2Socket(socket, {
       log: this.#options.log,
-      stream: (stream) => this.#serveHttp2(stream, commonName),
+      stream: (stream) => this.#serveHttp2(stream, peer),
     });
     this.#connections.add(connection);
     socket.once("close", () => this.#connections.delete(connection));
   }
 
-  #serveHttp2(stream: Http2Stream, commonName: string | undefined): void {
+  #serveHttp2(stream: Http2Stream, { commonName, remoteAddress }: Peer): void {
     const path = stream.headers.get(":path") ?? "";
     if (/^application\/grpc(?:$|[+;])/.test(stream.headers.get("content-type") ?? "")) {
-      const { messageBytesMax } = this.#options;
-      const transport = new GrpcTransport({ stream, commonName, messageBytesMax });
+      const { messageBytesMax, reword } = this.#options;
+      const transport = new GrpcTransport({
+        stream,
+        commonName,
+        remoteAddress,
+        messageBytesMax,
+        reword,
+      });
       if (!transport.refuseBadHeaders()) void this.#calls.serve(path, transport);
       return;
     }
     const exchange = { ...exchangeFromHttp2(stream), commonName };
-    if (this.#calls.method(path) === undefined) return this.#serveHttp(exchange);
+    if (this.#calls.method(path) === undefined) return void this.#exchanges.serve(exchange);
     exchange.response.writeHead(415, {});
     exchange.response.end();
-  }
-
-  #serveHttp(exchange: HttpExchange): void {
-    const { http, log } = this.#options;
-    const { request, response } = exchange;
-    for (const side of [request, response]) side.on("error", () => undefined);
-    if (http === undefined) {
-      response.writeHead(404, {});
-      response.end();
-      return;
-    }
-    http(exchange, this.#calls).catch((error: unknown) => {
-      log.write("error", "An HTTP request failed unforeseen.", { err: error });
-      response.destroy();
-    });
   }
 }
 

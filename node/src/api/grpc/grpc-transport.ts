@@ -17,6 +17,8 @@ export interface GrpcTransportOptions {
   readonly stream: Http2Stream;
   readonly messageBytesMax: number;
   readonly commonName: string | undefined;
+  readonly remoteAddress: string | undefined;
+  readonly reword: ((message: string) => string) | undefined;
 }
 
 type Headers = Readonly<Record<string, string | number>>;
@@ -33,16 +35,26 @@ const compress = promisify(gzip);
 
 export class GrpcTransport implements Transport {
   readonly commonName: string | undefined;
+  readonly remoteAddress: string | undefined;
   readonly source: Http2Stream;
   readonly sink: Http2Stream;
   readonly decoder: MessageReader;
   /** As etcd does, it answers in the encoding of the request. */
   readonly #isGzip: boolean;
+  readonly #reword: GrpcTransportOptions["reword"];
   #metadata: Headers | undefined;
   #onClose: (() => void) | undefined;
 
-  constructor({ stream, messageBytesMax, commonName }: GrpcTransportOptions) {
+  constructor({
+    stream,
+    messageBytesMax,
+    commonName,
+    remoteAddress,
+    reword,
+  }: GrpcTransportOptions) {
     this.commonName = commonName;
+    this.remoteAddress = remoteAddress;
+    this.#reword = reword;
     this.source = stream;
     this.sink = stream;
     this.#isGzip = this.header("grpc-encoding") === "gzip";
@@ -109,7 +121,7 @@ export class GrpcTransport implements Transport {
       this.sink.write(framed(isCompressed ? gzipSync(last) : last, { isCompressed }));
     }
     const isPlainOk = status.status === statusCode.ok && status.message === "";
-    this.sink.end(isPlainOk ? okBlock : encodeHeaders(trailersOf(status)));
+    this.sink.end(isPlainOk ? okBlock : encodeHeaders(this.#trailersOf(status)));
   }
 
   abort(): void {
@@ -125,12 +137,13 @@ export class GrpcTransport implements Transport {
 
   /** A response of trailers only. */
   #refuse(status: Status, headers: Headers | undefined): void {
-    this.sink.end(encodeHeaders({ ...plainHeaders, ...trailersOf(status), ...headers }));
+    this.sink.end(encodeHeaders({ ...plainHeaders, ...this.#trailersOf(status), ...headers }));
   }
-}
 
-function trailersOf({ status, message }: Status): Headers {
-  if (message === "") return { "grpc-status": status };
-  const text = encodeStatusMessage(message.slice(0, statusCharactersMax));
-  return { "grpc-status": status, "grpc-message": text };
+  #trailersOf({ status, message }: Status): Headers {
+    if (message === "") return { "grpc-status": status };
+    const worded = this.#reword?.(message) ?? message;
+    const text = encodeStatusMessage(worded.slice(0, statusCharactersMax));
+    return { "grpc-status": status, "grpc-message": text };
+  }
 }

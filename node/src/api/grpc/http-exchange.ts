@@ -17,6 +17,9 @@ export interface HttpExchange {
     writeHead(status: number, headers: ResponseHeaders): unknown;
   };
   readonly commonName: string | undefined;
+  readonly headerBytes: number;
+  /** Gives up the response with whatever is unsent; over HTTP/1.1, the connection too. */
+  readonly drop: () => void;
   /** Called once: when the response has been sent whole, or the client is gone. */
   readonly onClose: (listener: () => void) => void;
 }
@@ -38,7 +41,9 @@ export function exchangeFromHttp1(
     socket.once("close", closed);
     response.once("close", closed);
   };
-  return { request, response, onClose };
+  const texts = [request.url ?? "", ...request.rawHeaders];
+  const headerBytes = texts.reduce((sum, text) => sum + text.length, 0);
+  return { request, response, headerBytes, drop: () => void socket.destroy(), onClose };
 }
 
 export function exchangeFromHttp2(stream: Http2Stream): Parts {
@@ -53,7 +58,13 @@ export function exchangeFromHttp2(stream: Http2Stream): Parts {
     stream.resume();
     setTimeout(() => stream.reset(errorCode.none), limits.stopMsMax).unref();
   });
-  return { request, response, onClose: (listener) => void closed.promise.then(listener) };
+  return {
+    request,
+    response,
+    headerBytes: stream.headerBytes,
+    drop: () => stream.reset(errorCode.cancel),
+    onClose: (listener) => void closed.promise.then(listener),
+  };
 }
 
 class Request extends Readable {

@@ -27,6 +27,8 @@ export const grpcLimits = {
   replyBytesOverdrawnMax: 448 * mebibyte,
   /** A response of this size is sent however many are in flight. */
   replyBytesAlways: 64 * 1024,
+  /** Unread responses that belong to no call, such as `/metrics`. The oldest is dropped. */
+  unreadPagesMax: 4096,
   /** While memory is short, a call whose client has moved no bytes for this long is reset. */
   stalledMsMax: 15_000,
   /** For the TLS handshake, the first bytes, and the headers of an HTTP/1.1 request. */

@@ -12,6 +12,7 @@ export interface ListenerOptions {
   readonly host: string;
   readonly port: number;
   readonly tls?: TlsSettings | undefined;
+  readonly connectionsMax?: number;
   readonly log: Log;
   readonly http1: (socket: Socket) => void;
   readonly http2: (socket: Socket) => void;
@@ -43,9 +44,11 @@ export class Listener {
       if (acceptor === undefined) this.#detectProtocol(socket);
       else acceptor.accept(socket);
     });
-    const connectionsMax = connectionsMaxFor(openFilesMax());
+    const allowed = connectionsMaxFor(openFilesMax());
+    const connectionsMax = Math.min(allowed, options.connectionsMax ?? allowed);
+    const remedy = connectionsMax < allowed ? "clients should share them" : "raise ulimit -n";
     this.#server.maxConnections = connectionsMax;
-    this.#server.on("drop", () => this.#warn(`${connectionsMax} are open; raise ulimit -n`));
+    this.#server.on("drop", () => this.#warn(`${connectionsMax} are open; ${remedy}`));
   }
 
   /** @throws the system's error where it cannot listen. */
@@ -103,7 +106,8 @@ export class Listener {
   #warn(reason: string): void {
     if (performance.now() < this.#warnedMs + warningIntervalMs) return;
     this.#warnedMs = performance.now();
-    this.#options.log.write("warn", "The data port refuses connections.", { reason });
+    const { log, port } = this.#options;
+    log.write("warn", "A gRPC port refuses connections.", { port, reason });
   }
 }
 

@@ -8,7 +8,8 @@ import type { GrpcCall } from "./call.ts";
 export type Caller = Pick<
   GrpcCall,
   "header" | "setHeader" | "commonName" | "requestBytes" | "signal"
->;
+> &
+  Partial<Pick<GrpcCall, "remoteAddress">>;
 
 /** The messages of a method, for transports that do not carry protobuf. */
 interface Wires {
@@ -57,6 +58,7 @@ export function streaming<Request, Response>(
     serve: (call) =>
       run({
         commonName: call.commonName,
+        remoteAddress: call.remoteAddress,
         header: (name) => call.header(name),
         setHeader: (name, value) => call.setHeader(name, value),
         get requestBytes() {

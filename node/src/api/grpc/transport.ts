@@ -31,6 +31,8 @@ interface Sink {
 export interface Transport {
   /** Of the client's certificate, if one was verified. */
   readonly commonName: string | undefined;
+  /** The client's IP address, where the transport knows it. */
+  readonly remoteAddress?: string | undefined;
   readonly source: Source;
   readonly decoder: Decoder;
   readonly sink: Sink;
