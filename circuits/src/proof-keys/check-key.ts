@@ -3,14 +3,22 @@ import { defined } from "@pyralog/chain/base";
 import { TxError, type Context } from "@pyralog/chain/execution";
 import { operationsMax, publicInputCount } from "#accounts";
 import { batchSizeOf, poolCircuit, type Key, type RegisteredKey } from "#key-wires";
-import { isDevelopmentKey, keyFromFile, keyIdOf } from "#verification-key";
+import { hasPointAtInfinity, isDevelopmentKey, keyFromFile, keyIdOf } from "#verification-key";
 import { keyRefusals } from "./refusals.ts";
+
+export interface KeyRules {
+  /** True before the upgrade `proofs`. */
+  readonly acceptsInfinity: boolean;
+}
 
 interface ProofSystem {
   /** What `inspect` costs. */
   readonly gas: number;
   /** @throws TxError `KEY_INVALID` */
-  inspect(file: Uint8Array): { readonly inputs: number; readonly isDevelopment: boolean };
+  inspect(
+    file: Uint8Array,
+    rules: KeyRules,
+  ): { readonly inputs: number; readonly isDevelopment: boolean };
 }
 
 const systems: ReadonlyMap<string, ProofSystem> = new Map([
@@ -48,10 +56,13 @@ export function isHash(text: string): boolean {
  * The expensive checks, of a key that has passed `checkKeyFields`.
  * @throws TxError `KEY_INVALID`, `KEY_FOR_DEVELOPMENT`
  */
-export function checkKey({ block, gas }: Context, key: Key): RegisteredKey {
+export function checkKey(
+  { block, gas }: Context,
+  { key, rules }: { readonly key: Key; readonly rules: KeyRules },
+): RegisteredKey {
   const system = defined(systems.get(key.system), "the proof system was checked");
   gas.consume(system.gas, "verification key");
-  const { inputs, isDevelopment } = system.inspect(key.verificationKey);
+  const { inputs, isDevelopment } = system.inspect(key.verificationKey, rules);
   if (isDevelopment && !block.chain.dev) throw new TxError(keyRefusals.KEY_FOR_DEVELOPMENT);
   const expected = inputCountOf(key.circuit);
   if (inputs !== expected) {
@@ -67,9 +78,12 @@ function inputCountOf(circuit: string): number | undefined {
   return batchSize !== undefined && batchSize <= operationsMax ? publicInputCount : undefined;
 }
 
-function inspectGroth16(file: Uint8Array): ReturnType<ProofSystem["inspect"]> {
+function inspectGroth16(file: Uint8Array, rules: KeyRules): ReturnType<ProofSystem["inspect"]> {
   const key = keyFromFile(file);
   if (key.kind === "refused") throw invalid(key.error.message);
+  if (!rules.acceptsInfinity && hasPointAtInfinity(key.value)) {
+    throw invalid("a point is at infinity");
+  }
   return { inputs: key.value.ic.length - 1, isDevelopment: isDevelopmentKey(key.value) };
 }
 

@@ -10,7 +10,7 @@ import {
 } from "@pyralog/chain/execution";
 import type { JsonObject } from "@pyralog/chain/types";
 import { registeredKeyWire, type RegisteredKey } from "#key-wires";
-import { checkKey, checkKeyFields } from "./check-key.ts";
+import { checkKey, checkKeyFields, type KeyRules } from "./check-key.ts";
 import { startCountdown } from "./countdown.ts";
 import { defaultParams, rangeMissed, readParams, writeParams } from "./params.ts";
 import {
@@ -26,21 +26,26 @@ import { keysPrefix } from "./state-keys.ts";
 
 const statuses = ["active", "pending", "replaced", "revoked"];
 
-export function initGenesis(context: Context, genesis: GenesisNode): void {
+interface Section {
+  readonly node: GenesisNode;
+  readonly rules: KeyRules;
+}
+
+export function initGenesis(context: Context, { node: genesis, rules }: Section): void {
   const { chain } = context.block;
   const delay = genesis.at("params").at("activation_seconds");
   const params = { activationSeconds: delay.whole(defaultParams(chain).activationSeconds) };
   const range = rangeMissed(params, chain);
   if (range !== undefined) delay.refuse(`write ${range}`);
   writeParams(context.store, params);
-  for (const node of genesis.at("keys").items()) addKey(context, node);
+  for (const node of genesis.at("keys").items()) addKey(context, { node, rules });
 }
 
-function addKey(context: Context, node: GenesisNode): void {
+function addKey(context: Context, { node, rules }: Section): void {
   const { store, block } = context;
   const status = node.at("status").text("active");
   if (!statuses.includes(status)) node.at("status").refuse(`write one of ${statuses.join(", ")}`);
-  const checked = keyFrom(context, node);
+  const checked = keyFrom(context, { node, rules });
   const { id, key } = checked;
   const { circuit } = key;
   if (findKey(store, id) !== undefined) node.refuse("write each key once");
@@ -58,7 +63,7 @@ function addKey(context: Context, node: GenesisNode): void {
   }
 }
 
-function keyFrom(context: Context, node: GenesisNode): RegisteredKey {
+function keyFrom(context: Context, { node, rules }: Section): RegisteredKey {
   const key = {
     circuit: node.at("circuit").text(),
     system: node.at("system").text("groth16"),
@@ -67,7 +72,7 @@ function keyFrom(context: Context, node: GenesisNode): RegisteredKey {
     provingKeyUrl: node.at("proving_key_url").text(""),
   };
   try {
-    return checkKey(context, checkKeyFields(key));
+    return checkKey(context, { key: checkKeyFields(key), rules });
   } catch (error) {
     if (!(error instanceof TxError)) throw error;
     return node.refuse(error.message);

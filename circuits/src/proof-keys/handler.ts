@@ -8,9 +8,9 @@ import {
   type Context,
   type MessageType,
 } from "@pyralog/chain/execution";
-import { revokeKeyWire, setKeyWire, updateParamsWire, type Key } from "#key-wires";
+import { revokeKeyWire, setKeyWire, updateParamsWire } from "#key-wires";
 import { keyIdOf } from "#verification-key";
-import { checkKey, checkKeyFields, isHash } from "./check-key.ts";
+import { checkKey, checkKeyFields, isHash, type KeyRules } from "./check-key.ts";
 import { advance, startCountdown } from "./countdown.ts";
 import { rangeMissed, readParams, writeParams } from "./params.ts";
 import { keyRefusals } from "./refusals.ts";
@@ -26,7 +26,7 @@ import {
 } from "./registry.ts";
 import { pendingKey, pendingPrefix } from "./state-keys.ts";
 
-export const proofKeysMessages: readonly MessageType[] = [
+export const proofKeysMessages = (rules: KeyRules): readonly MessageType[] => [
   defineMessage({
     module: "proofkeys",
     wire: setKeyWire,
@@ -38,7 +38,7 @@ export const proofKeysMessages: readonly MessageType[] = [
     signers: ({ authority }) => [authority],
     execute(context, { authority, key }) {
       requireAuthority(context, authority);
-      setKey(context, key);
+      setKey(context, { key, rules });
       return {};
     },
   }),
@@ -80,7 +80,7 @@ export const proofKeysMessages: readonly MessageType[] = [
 ];
 
 /** A key that follows a revoked one waits too, or revoking first would skip the delay. */
-function setKey(context: Context, key: Key): void {
+function setKey(context: Context, { key, rules }: Parameters<typeof checkKey>[1]): void {
   const { store, block, events } = context;
   const { circuit } = key;
   const id = keyIdOf(key.verificationKey);
@@ -91,7 +91,7 @@ function setKey(context: Context, key: Key): void {
     const detail = `key ${id} is registered for ${known.key.circuit}, and only its URL can change`;
     throw new TxError(keyRefusals.KEY_INVALID, detail);
   }
-  writeKey(store, known === undefined ? checkKey(context, key) : { ...known, key });
+  writeKey(store, known === undefined ? checkKey(context, { key, rules }) : { ...known, key });
   if (activeKeyId(store, circuit) === id || findPending(store, circuit)?.id === id) return;
   if (!hasCircuit(store, circuit)) return activate(context, { circuit, id });
   const seconds = readParams(store).activationSeconds;

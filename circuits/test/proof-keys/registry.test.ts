@@ -4,6 +4,7 @@ import { base64FromBytes, bytesFromText, concatBytes, textFromBytes } from "@pyr
 import type { JsonObject } from "@pyralog/chain/types";
 import { queryWires, setKeyWire, updateParamsWire, type Key } from "#key-wires";
 import { developmentKeyOf } from "#proof-keys";
+import { createNetwork } from "@pyralog/node/validator/app";
 import { alice, authority, Chain, government } from "@pyralog/testnet/kit";
 import manifest from "../../keys/manifest.json" with { type: "json" };
 import {
@@ -113,6 +114,20 @@ describe("the key registry", () => {
     }
     const own = anyOf(setKeyWire, { authority: alice.address, key: first });
     assert.equal(outcome(chain.deliver(alice, own)), "gov 13");
+  });
+
+  it("refuses a point at infinity from the upgrade proofs on, by vote and in genesis", () => {
+    const json = JSON.parse(textFromBytes(first.verificationKey));
+    const infinity = ["0", "0", "1"].map((real) => [real, "0"]);
+    const verificationKey = bytesFromText(JSON.stringify({ ...json, vk_gamma_2: infinity }));
+    const key = { ...first, verificationKey };
+    assert.match(enact(aChain(), setting(key)).log, /a point is at infinity/);
+    assert.throws(() => aChain({ keys: [inGenesis(key)] }), /a point is at infinity/);
+    const modules = { ...Object.fromEntries(createNetwork().versionsNewest), rollup: 1 };
+    const sections = { upgrade: { modules }, proofkeys: { keys: [inGenesis(key)] } };
+    const earlier = new Chain({ sections });
+    earlier.block();
+    assert.equal(keysOf(earlier, circuit).active?.id, idOf(key));
   });
 
   it("refuses outside dev any key with a development secret, by vote and in genesis", () => {

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "mocha";
 import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
 import { acceptableKey, createVerifier, keyFromJson } from "@pyralog/circuits/verifier";
-import { aKeyFile, bytesOfProof, shownBy, someSecrets, type KeySecrets } from "./a-key.ts";
+import { aKeyFile, aProof, bytesOfProof, shownBy, someSecrets, type KeySecrets } from "./a-key.ts";
 
 const { G1, G2 } = bn254;
 const { Fr, Fp } = bn254.fields;
@@ -81,6 +81,19 @@ describe("a verification key", function () {
       ["1", "0"],
     ];
     assert.equal(refusalOf({ ...file, vk_delta_2: off }), "KEY_DEGENERATE");
+  });
+
+  it("gives verdicts with a point at infinity, which the upgrade rollup lets in", async () => {
+    const infinity = ["0", "0", "1"].map((real) => [real, "0"]);
+    const keyFile = bytesFromText(JSON.stringify({ ...aKeyFile(), vk_gamma_2: infinity }));
+    const claim = { key: hexFromBytes(sha256(keyFile)).toLowerCase(), keyFile, inputs: [1n, 2n] };
+    const proofs = [0n, 1n].map((gamma) => ({
+      ...claim,
+      proof: aProof(claim.inputs, { secrets: { ...someSecrets, gamma } }),
+    }));
+    const verifier = await createVerifier();
+    assert.ok(verifier.hasKeyOf(proofs[0]));
+    assert.deepEqual(await verifier.check(proofs), [false, false]);
   });
 
   it("is refused with another number of points than of inputs, or as something else", () => {

@@ -82,7 +82,12 @@ const lines: readonly Line[] = [
     version: 2,
     create: ({ contracts }, version) => createContractsModule(contracts, version),
   },
-  { name: "proofkeys", version: 1, create: createProofKeysModule },
+  {
+    name: "proofkeys",
+    version: 1,
+    create: ({ others }) =>
+      createProofKeysModule({ acceptsInfinity: others.acceptsInfinity === true }),
+  },
   {
     name: "shielded",
     version: 2,
@@ -191,6 +196,7 @@ function compose(versions: ModuleVersions, parts: NetworkParts): Composition {
   const others: Others = {
     moduleNames,
     hasIdentityWork: (versions.get("membership") ?? 0) >= 4,
+    acceptsInfinity: versions.get("rollup") === 1,
     crypto: parts.crypto,
     isBlocked(address) {
       blocked ??= moduleNames().map(moduleAddress);

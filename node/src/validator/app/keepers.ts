@@ -33,6 +33,8 @@ export interface Others {
   readonly isBlocked: (address: Address) => boolean;
   /** Whether membership can demand work; before that, its check must cost no gas. */
   readonly hasIdentityWork?: boolean;
+  /** Whether the key registry takes a point at infinity, as before the upgrade `proofs`. */
+  readonly acceptsInfinity?: boolean;
   /** Nothing where nobody runs anything. */
   readonly crypto: Crypto | undefined;
 }

@@ -3,7 +3,11 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { bigEndian, bytesFromText, concatBytes, fromBigEndian } from "@pyralog/chain/base";
 import { computeLimits } from "@pyralog/circuits/compute-wires";
-import { keyFromJson, type VerificationKey } from "@pyralog/circuits/verification-key";
+import {
+  hasPointAtInfinity,
+  keyFromJson,
+  type VerificationKey,
+} from "@pyralog/circuits/verification-key";
 import { usage } from "../command-error.ts";
 import { isObject } from "../json-input.ts";
 import { numberFrom, readJson } from "./signals.ts";
@@ -38,6 +42,9 @@ export function checkedKey(json: unknown, place: string): VerificationKey {
     throw usage(`${place} has more than ${signalsMax} public signals; hash them in the circuit`);
   }
   const key = keyFromJson(json);
+  if (key.kind === "ok" && hasPointAtInfinity(key.value)) {
+    throw usage(`${place} is refused: a point is at infinity; run the setup again`);
+  }
   if (key.kind === "ok") return key.value;
   const remedy = remedies[key.error.code] ?? "export it with `snarkjs zkey export verificationkey`";
   throw usage(`${place} is refused: ${key.error.message}; ${remedy}`);
