@@ -16,8 +16,13 @@ export interface AuditorParts {
   readonly read: ReadKey;
   /** Of this cluster; empty while the registry does not name its agent. */
   readonly operator: () => string;
+  /** Under proof of work, the blocks that become final before a new transaction can; else 0. */
+  readonly finalityDepth: () => bigint;
   /** Sends a message from the agent's account, and resolves once the mempool has answered. */
-  readonly send: (messageOf: (sender: string) => Any) => Promise<Result<unknown, string>>;
+  readonly send: (
+    messageOf: (sender: string) => Any,
+    timeoutBlocks: bigint,
+  ) => Promise<Result<unknown, string>>;
   readonly timers: Pick<Timers, "pause">;
   readonly log: Log;
 }
@@ -46,11 +51,20 @@ export class Auditor {
         const turn = `${deal.id} ${deal.status} ${deal.dueHeight}`;
         const next = before.get(turn) ?? 0n;
         const isDone = next <= height && (await this.#take(deal, height));
-        this.#nextHeights.set(turn, isDone ? height + patienceBlocks : next);
+        this.#nextHeights.set(turn, isDone ? height + this.#patience : next);
       }
     } finally {
       this.#isBusy = false;
     }
+  }
+
+  get #patience(): bigint {
+    return patienceBlocks + this.#parts.finalityDepth();
+  }
+
+  #send(messageOf: (sender: string) => Any): Promise<Result<unknown, string>> {
+    const { send, finalityDepth } = this.#parts;
+    return send(messageOf, BigInt(storageLimits.windowBlocks) + finalityDepth());
   }
 
   async #openAudits(): Promise<readonly Deal[]> {
@@ -74,7 +88,7 @@ export class Auditor {
     const { value, isLeader } = stored.value;
     if (isRevealing && value === undefined) return true;
     const openedAt = deal.dueHeight - BigInt(storageLimits.windowBlocks);
-    if (!isLeader && height < openedAt + patienceBlocks) return false;
+    if (!isLeader && height < openedAt + this.#patience) return false;
     if (value === undefined) this.#report(deal, refused(`${index} is missing`));
     else
       this.#report(
@@ -96,18 +110,14 @@ export class Auditor {
   #reveal(deal: Deal, seed: Uint8Array): Promise<Result<unknown, string>> {
     const number = storageReplica.auditOf(deal);
     const link = storageReplica.linkOf(seed, { audits: deal.terms.audits, number });
-    return this.#parts.send((sender) =>
-      anyOf(storageWires.revealWire, { sender, id: deal.id, link }),
-    );
+    return this.#send((sender) => anyOf(storageWires.revealWire, { sender, id: deal.id, link }));
   }
 
   async #prove(deal: Deal, index: Uint8Array): Promise<Result<unknown, string>> {
     const found = await this.#samplesOf(deal, index);
     if (found.kind === "refused") return found;
     const samples = found.value;
-    return this.#parts.send((sender) =>
-      anyOf(storageWires.proveWire, { sender, id: deal.id, samples }),
-    );
+    return this.#send((sender) => anyOf(storageWires.proveWire, { sender, id: deal.id, samples }));
   }
 
   async #samplesOf(

@@ -2,7 +2,6 @@
 import { refused, type Result } from "@pyralog/chain/base";
 import { authQueryWires, type Any } from "@pyralog/chain/codec";
 import { bech32FromBytes, type Crypto } from "@pyralog/chain/crypto";
-import { storageLimits } from "@pyralog/chain/modules";
 import { AgentAccount, createAsking, type ChainGateway } from "#federation/cross-cluster";
 import { Auditor, readDealPart, type DealPart } from "#federation/storage";
 import { systemTimers } from "#io";
@@ -46,7 +45,8 @@ export function answerAudits(parts: Parts): () => void {
     ask: createAsking(engine),
     read: reader.read,
     operator: () => gateway.operator,
-    send: (messageOf) => send(messageOf, parts),
+    finalityDepth: () => BigInt(engine.node.mining?.().confirmationsFinal ?? 0),
+    send: (messageOf, timeoutBlocks) => send(messageOf, { ...parts, timeoutBlocks }),
     timers: systemTimers,
     log,
   });
@@ -60,8 +60,10 @@ export function answerAudits(parts: Parts): () => void {
 
 async function send(
   messageOf: (sender: string) => Any,
-  { engine, crypto, chainId, gateway: { accountKey: key } }: Parts,
+  parts: Parts & { readonly timeoutBlocks: bigint },
 ): Promise<Result<unknown, string>> {
+  const { engine, crypto, chainId, gateway, timeoutBlocks } = parts;
+  const key = gateway.accountKey;
   const ask = createAsking(engine);
   const path = "/cosmos.auth.v1beta1.Query/Bech32Prefix";
   const prefix = await ask({ path, wires: authQueryWires.Bech32Prefix, request: {} });
@@ -70,7 +72,7 @@ async function send(
   const account = new AgentAccount({ ask, engine, chainId, crypto });
   const agent = await account.find({ address, key });
   if (agent === undefined) return refused(`the agent has no account: pay something to ${address}`);
-  const timeoutHeight = engine.blocks.height() + BigInt(storageLimits.windowBlocks);
+  const timeoutHeight = engine.blocks.height() + timeoutBlocks;
   const tx = await account.price({ message: messageOf(address), timeoutHeight }, agent);
   return tx.kind === "ok" ? account.submit(tx.value, agent) : tx;
 }
