@@ -71,7 +71,8 @@ export async function acceptDeal(context: Context, words: AcceptWords): Promise<
         await fetchPart({ url, id, copy: "replica" }, "index");
         return lock(context, acceptance);
       };
-      return undoneOnFailure(store, { connection, prefixes: [prefix], isWanted });
+      const lastKey = prefix + storageKeys.part("index");
+      return undoneOnFailure(store, { connection, prefixes: [prefix], lastKey, isWanted });
     };
     return onNode(context, {
       place,

@@ -135,16 +135,25 @@ export async function deleteKeys(connection: Connection, prefix: string): Promis
   return Number((await withRetries(connection, remove)).deleted);
 }
 
+async function hasKey(connection: Connection, key: string): Promise<boolean> {
+  const request = { ...etcd.rangeRequestWire.empty(), key: bytesFromText(key), keysOnly: true };
+  const read = () => connection.node.call(dataMethods.range, request);
+  return (await withRetries(connection, read)).kvs.length > 0;
+}
+
 /** Takes the keys back, unless the transaction may yet reach a block or they are wanted anyway. */
 export async function undoneOnFailure<Value>(
   work: () => Promise<Value>,
   keys: {
     readonly connection: Connection;
     readonly prefixes: readonly string[];
+    /** If it exists already, an earlier run stored the keys, and may have sent its transaction. */
+    readonly lastKey?: string;
     readonly isWanted?: () => Promise<boolean>;
   },
 ): Promise<Value> {
-  const { connection, prefixes, isWanted } = keys;
+  const { connection, prefixes, lastKey, isWanted } = keys;
+  if (lastKey !== undefined && (await hasKey(connection, lastKey))) return work();
   try {
     return await work();
   } catch (error) {
