@@ -46,6 +46,8 @@ export const limits = {
   blocksExecutedAhead: 3,
   /** Verdicts on proofs, of either kind: more than one block has room for. */
   verdictsRemembered: 65_536,
+  /** Refused transactions with a proof in a mined block; later ones with a proof are dropped. */
+  minedProofsRefusedMax: 16,
   /** Between two pauses of a work. */
   txsPerTurn: 16,
   queryItemsPerTurn: 256,

@@ -2,10 +2,11 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { bytesFromText } from "@pyralog/chain/base";
+import { ProofsOwed } from "@pyralog/chain/abci";
+import { bytesFromText, finish } from "@pyralog/chain/base";
 import { txServiceWires } from "@pyralog/chain/codec";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
-import { moduleAddress } from "@pyralog/chain/execution";
+import { executionLimits, moduleAddress } from "@pyralog/chain/execution";
 import {
   fulfilWire,
   queryWires,
@@ -78,7 +79,7 @@ describe("registering a circuit", () => {
     assert.notEqual(market.send(alice, anyOf(updateParamsWire, params)), "ok");
   });
 
-  it("refuses a point at infinity, under which the verifier gives no verdict", () => {
+  it("refuses a point at infinity, which drops a term from the equation", () => {
     const market = new Market();
     const zero = ["0", "0", "1"];
     const changes = [
@@ -229,5 +230,46 @@ describe("a request", () => {
     market.chain.lateSeconds = 100n;
     market.chain.block();
     assert.equal(market.chain.balance(escrow), 0n);
+  });
+});
+
+/** Every proof is false. */
+function derive({ chain }: Market, mined: readonly Uint8Array[]) {
+  const localLastCommit = { round: 0, votes: [] };
+  const terms = { txBytesMax: 1_000_000n, keepsOrder: true, localLastCommit };
+  for (let checked = 0; ;) {
+    try {
+      const request = { ...chain.blockRequest(mined), ...terms };
+      const { txs } = finish(chain.application.prepareProposal(request));
+      return { checked, taken: txs.map((tx) => mined.indexOf(tx)) };
+    } catch (error) {
+      if (!(error instanceof ProofsOwed)) throw error;
+      checked += error.proofs.length;
+      chain.application.settle(error.proofs.map(({ id }) => ({ id, isValid: false })));
+    }
+  }
+}
+
+describe("deriving a mined block", () => {
+  it("checks a bounded number of false proofs, and takes the other transactions", () => {
+    const market = aMarket();
+    market.send(alice, requesting([300n]));
+    const { minedProofsRefusedMax } = executionLimits;
+    const mined = Array.from({ length: minedProofsRefusedMax + 2 }, () =>
+      market.tx(bob, anyOf(fulfilWire, claim(market))),
+    );
+    assert.deepEqual(derive(market, [...mined, market.tx(alice, requesting([5n]))]), {
+      checked: minedProofsRefusedMax,
+      taken: [mined.length],
+    });
+  });
+
+  it("ends at bytes that are no transaction", () => {
+    const market = aMarket();
+    const [own, other] = [alice, bob].map((by) =>
+      market.tx(by, requesting([5n], { requester: by.address })),
+    );
+    assert.deepEqual(derive(market, [own, own, other]).taken, [0, 2]);
+    assert.deepEqual(derive(market, [own, new Uint8Array(), other]).taken, [0]);
   });
 });

@@ -8,6 +8,7 @@ import type { BlockRun } from "./block-run.ts";
 import { isPoison } from "../module/failures.ts";
 import { limits } from "../limits.ts";
 import { Ranking, type OfferHistory } from "../ranking.ts";
+import type { Transaction } from "../tx/admission.ts";
 import type { HashedTx } from "../tx/transaction-cache.ts";
 
 export interface Selection {
@@ -90,15 +91,16 @@ function* filter(
   const taken: HashedTx[] = [];
   const poisonous: Uint8Array[] = [];
   let size = 0n;
-  let isCpuSpent = false;
+  const unpaid = new UnpaidWork();
   for (const [index, tx] of txs.entries()) {
     if (index % limits.txsPerTurn === limits.txsPerTurn - 1) yield undefined;
+    const transaction = run.environment.runner.peek(tx);
+    // No pool admits what does not decode.
+    if (transaction === undefined) break;
     const grown = size + BigInt(sizeInBlock(tx.bytes));
-    if (grown > txBytesMax || !run.hasRoomFor(tx)) continue;
-    if (isCpuSpent && run.environment.transactions.isFormed(tx)) continue;
+    if (grown > txBytesMax || !run.hasRoomFor(tx) || !unpaid.allows(transaction)) continue;
     const { fate, cpuUsed } = yield* tryDeliver(run, { tx, isCareful });
-    // One that does not fit has run to the block's limit and pays nothing: there is no second.
-    if (fate === "refused" && cpuUsed !== undefined) isCpuSpent = true;
+    if (fate !== "taken") unpaid.add(transaction, cpuUsed);
     if (fate === "poisonous") poisonous.push(tx.bytes);
     if (fate === "taken") {
       taken.push(tx);
@@ -107,6 +109,28 @@ function* filter(
   }
   run.requireVerdicts();
   return { run, txs: taken, poisonous };
+}
+
+/** Bounds the costly transactions that a mined block has every node run, and then drop. */
+class UnpaidWork {
+  #isCpuSpent = false;
+  #proofs = 0;
+
+  allows(transaction: Transaction): boolean {
+    if (this.#isCpuSpent && transaction.formed !== undefined) return false;
+    return this.#proofs < limits.minedProofsRefusedMax || !hasProof(transaction);
+  }
+
+  add(transaction: Transaction, cpuUsed: bigint | undefined): void {
+    // One that does not fit has run to the block's limit and pays nothing: there is no second.
+    if (cpuUsed !== undefined) this.#isCpuSpent = true;
+    // A false proof costs a check, and another run of the block.
+    if (hasProof(transaction)) this.#proofs++;
+  }
+}
+
+function hasProof({ messages }: Transaction): boolean {
+  return messages.some(({ owed }) => owed !== undefined);
 }
 
 function* tryDeliver(
