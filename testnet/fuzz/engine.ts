@@ -23,11 +23,14 @@ export interface Report {
   readonly failure: Failure | undefined;
 }
 
+/** A run ends after a time, or after a number of executions beyond those of the corpus. */
+export type Budget = { readonly seconds: number } | { readonly executions: number };
+
 export interface FuzzOptions {
   readonly target: Target;
   readonly corpus: readonly Uint8Array[];
   readonly seed: number;
-  readonly seconds: number;
+  readonly budget: Budget;
   /** Whether a script's coverage counts. */
   readonly isOurs: (url: string) => boolean;
   /** Told of each input before it runs. */
@@ -98,13 +101,13 @@ class Run {
   }
 
   async #allOrFailure(): Promise<void> {
-    const end = performance.now() + 1000 * this.#options.seconds;
+    const isSpent = this.#startBudget();
     for (const input of this.#corpus) await this.#execute(input);
     this.#coverage.learn(this.#coverage.take());
     this.#memory.begin();
     let lookedMs = performance.now();
     let last: Uint8Array = new Uint8Array(0);
-    while (performance.now() < end) {
+    while (!isSpent()) {
       const inputs = Array.from({ length: this.#batch }, () => this.#next());
       last = inputs.at(-1) ?? last;
       await this.#tryAll(inputs);
@@ -113,6 +116,16 @@ class Run {
       this.#checkMemory(last);
     }
     this.#checkMemory(last);
+  }
+
+  #startBudget(): () => boolean {
+    const { budget } = this.#options;
+    if ("seconds" in budget) {
+      const endMs = performance.now() + 1000 * budget.seconds;
+      return () => performance.now() >= endMs;
+    }
+    const end = this.#corpus.length + budget.executions;
+    return () => this.#executions >= end;
   }
 
   #checkMemory(input: Uint8Array): void {

@@ -53,7 +53,8 @@ async function run(
   say(`fuzz ${name}, seed ${seed}, ${seconds} s`);
   const corpus = loadCorpus(name);
   const module = targetModule(name);
-  const report = await runTarget({ name, module, corpus, seed, seconds, keep: keep === true });
+  const budget = { seconds };
+  const report = await runTarget({ name, module, corpus, seed, budget, keep: keep === true });
   const { executions, blocks, found, failure, kept } = report;
   if (failure !== undefined) {
     say(`${failure.kind}: ${failure.message}`);

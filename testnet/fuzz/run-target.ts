@@ -5,7 +5,7 @@ import { fileURLToPath } from "node:url";
 import { Worker } from "node:worker_threads";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import type { Failure, Report } from "./engine.ts";
+import type { Budget, Failure, Report } from "./engine.ts";
 import { Mirror, mirrorBytes } from "./mirror.ts";
 import type { WorkerOrder } from "./worker.ts";
 
@@ -15,7 +15,7 @@ export interface TargetRun {
   readonly module: URL;
   readonly corpus: readonly Uint8Array[];
   readonly seed: number;
-  readonly seconds: number;
+  readonly budget: Budget;
   readonly keep?: boolean;
 }
 
@@ -35,7 +35,7 @@ export function runTarget(run: TargetRun): Promise<TargetReport> {
     module: run.module.href,
     corpus: run.corpus,
     seed: run.seed,
-    seconds: run.seconds,
+    budget: run.budget,
     keep: run.keep ?? false,
     mirror: memory,
   };

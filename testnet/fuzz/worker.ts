@@ -1,6 +1,6 @@
 /** The thread in which a target runs: it may hang, and somebody has to outlive it. */
 import { parentPort, workerData } from "node:worker_threads";
-import { fuzz } from "./engine.ts";
+import { fuzz, type Budget } from "./engine.ts";
 import { keepSmallest } from "./keep-smallest.ts";
 import { Mirror } from "./mirror.ts";
 import type { TargetModule } from "./target.ts";
@@ -9,14 +9,14 @@ export interface WorkerOrder {
   readonly module: string;
   readonly corpus: readonly Uint8Array[];
   readonly seed: number;
-  readonly seconds: number;
+  readonly budget: Budget;
   /** Whether the corpus is to be made as small as it can be. */
   readonly keep: boolean;
   readonly mirror: SharedArrayBuffer;
 }
 
 const order: WorkerOrder = workerData;
-const { module, corpus, seed, seconds, keep, mirror } = order;
+const { module, corpus, seed, budget, keep, mirror } = order;
 const { createTarget }: TargetModule = await import(module);
 const target = await createTarget();
 const shown = new Mirror(mirror);
@@ -28,7 +28,7 @@ function isOurs(url: string): boolean {
 }
 
 const before = (input: Uint8Array): void => shown.show(input);
-const report = await fuzz({ target, corpus, seed, seconds, isOurs, before });
+const report = await fuzz({ target, corpus, seed, budget, isOurs, before });
 shown.done();
 const inputs = [...target.seeds, ...corpus, ...report.found];
 const kept = keep ? await keepSmallest(inputs, { target, isOurs }) : [];

@@ -7,12 +7,24 @@ import { mutateProtobuf } from "../../fuzz/mutate-protobuf.ts";
 import { runTarget, saveFailure, type TargetReport } from "../../fuzz/run-target.ts";
 import { targetModule, targetNames } from "../../fuzz/targets.ts";
 
-const sliceSeconds = 2;
-const plantedSeconds = 20;
+/** About what each target did in two seconds, on a machine that ran other tests too. */
+const sliceExecutions = {
+  tx: 700,
+  rpc: 1000,
+  websocket: 500,
+  p2p: 1000,
+  wal: 1500,
+  genesis: 300,
+  evidence: 1800,
+  ethereum: 30,
+  etcd: 150,
+  http2: 3500,
+};
+const plantedBudget = { executions: 2_000_000 };
 
 function planted(name: string): Promise<TargetReport> {
   const module = new URL(`planted/${name}.ts`, import.meta.url);
-  return runTarget({ name, module, corpus: [], seed: 7, seconds: plantedSeconds });
+  return runTarget({ name, module, corpus: [], seed: 7, budget: plantedBudget });
 }
 
 describe("the fuzzer", function () {
@@ -55,17 +67,18 @@ describe("the fuzzer", function () {
 });
 
 describe("a slice of each fuzz target", function () {
-  this.timeout(60_000);
+  this.timeout(180_000);
 
   for (const name of targetNames) {
-    it(`survives two seconds of changed inputs: ${name}`, async () => {
+    it(`survives its changed inputs: ${name}`, async () => {
       const run = { name, module: targetModule(name), corpus: loadCorpus(name), seed: 1 };
-      const report = await runTarget({ ...run, seconds: sliceSeconds });
+      const budget = { executions: sliceExecutions[name] ?? assert.fail("no budget") };
+      const report = await runTarget({ ...run, budget });
       const { failure, executions } = report;
       if (failure !== undefined) {
         assert.fail(`${failure.kind}: ${failure.message}\n${saveFailure(name, failure)}`);
       }
-      assert.ok(executions > 20, `${executions} executions`);
+      assert.ok(executions >= budget.executions, `${executions} executions`);
     });
   }
 });
