@@ -16,6 +16,7 @@ import {
   observeNodes,
   observePace,
   Session,
+  variablesDropped,
   type NetworkNode,
   type NodeExit,
   type NodeView,
@@ -78,6 +79,7 @@ async function runNetwork(options: StartOptions): Promise<void> {
     waiting: (missing) => say(`Waiting for ${missing}.`),
   });
   try {
+    sayDropped(options.home);
     if (session.portTaken !== undefined) sayPorts(session, session.portTaken);
     for (const upgrade of session.upgrades) sayUpgrade(upgrade);
     await Promise.race([session.ready(), stop.asked]);
@@ -92,6 +94,15 @@ async function runNetwork(options: StartOptions): Promise<void> {
     await session.stop();
     if (isAnnounced) sayStopped(options.json);
   }
+}
+
+function sayDropped(home: string): void {
+  const names = variablesDropped(process.env);
+  if (names.length === 0) return;
+  say(
+    `Warning: the nodes do not inherit ${names.join(", ")}. To change a node's setting, run ` +
+      `\`npx pyralogd config set --home ${join(home, "c0n0")} KEY=VALUE\` and restart it.`,
+  );
 }
 
 /** Where all nodes are: an operator elsewhere copies the file. */

@@ -19,7 +19,13 @@ export {
   type NetworkNode,
 } from "./network-file.ts";
 export { NetworkError, type NetworkErrorCode } from "./network-error.ts";
-export { NodeProcess, type NodeExit, type NodeRun, type NodeState } from "./node-process.ts";
+export {
+  NodeProcess,
+  type NodeExit,
+  type NodeRun,
+  type NodeState,
+  variablesDropped,
+} from "./node-process.ts";
 export { observeNodes, observePace, type NodeView, type Pace } from "./observe.ts";
 export {
   basePortDefault,

@@ -214,3 +214,11 @@ function environment(file: string): NodeJS.ProcessEnv {
 export function isInherited(name: string): boolean {
   return /^PYRALOG_(?:RPC|EXPLORER_FAUCET)_STAMP_/.test(name) || !/^(?:PYRALOG_|npm_)/.test(name);
 }
+
+/** The variables that `pyralogd start` would read, and a local network's nodes do not get. */
+export function variablesDropped(variables: NodeJS.ProcessEnv): readonly string[] {
+  const ofOtherPrograms = /^PYRALOG_(?:HOME|KEY|URL|LONG|SEED|VECTORS)$/;
+  return Object.keys(variables)
+    .filter((name) => name.startsWith("PYRALOG_") && !ofOtherPrograms.test(name))
+    .filter((name) => !isInherited(name));
+}
