@@ -53,8 +53,17 @@ export function rawFromText(written: string, form: Setting<unknown>["form"]): Ra
     case "boolean":
       return written === "true" ? true : written === "false" ? false : written;
     case "strings":
-      return written.split(",").flatMap((piece) => (piece.trim() === "" ? [] : [piece.trim()]));
+      return listFromText(written);
   }
+}
+
+/** `a,b`, or `["a", "b"]` as in the file. A shell may have removed the quotes. */
+function listFromText(written: string): readonly string[] {
+  const inBrackets = /^\[(.*)\]$/s.exec(written.trim())?.[1];
+  const pieces = (inBrackets ?? written).split(",").map((piece) => piece.trim());
+  return pieces
+    .filter((piece) => piece !== "")
+    .map((piece) => (inBrackets === undefined ? piece : piece.replace(/^(["'])(.*)\1$/, "$2")));
 }
 
 interface Told {

@@ -47,6 +47,21 @@ describe("changing a home by commands", () => {
     assert.deepEqual(loadConfig({ home }).rpc.hostNames, ["b", "c"]);
   });
 
+  it("config set reads a list in brackets as a list", () => {
+    const origins = ["https://a.example", "http://[::1]:80"];
+    for (const [text, list] of [
+      [JSON.stringify(origins), origins],
+      [`[${origins.join(", ")}]`, origins],
+      ["['*']", ["*"]],
+      ["[]", []],
+    ] as const) {
+      setSettings({ home, words: [`rpc.cors_allowed_origins=${text}`] });
+      assert.deepEqual(loadConfig({ home }).rpc.corsAllowedOrigins, list);
+    }
+    const words = ['statesync.rpc_servers=["http://a.example"]'];
+    assert.throws(() => setSettings({ home, words }), /such as "http:\/\/a\.example:26657,https/);
+  });
+
   it("config set and init write nothing if one value is wrong", async () => {
     const before = fs.readFileSync(homePaths(home).configToml);
     for (const word of [
