@@ -67,6 +67,12 @@ describe("the backup of a chain's only node", function () {
     rmSync(shell.directory, { recursive: true, force: true });
   });
 
+  it("begins with a node that `cluster list` matches with the cluster of `init`", async () => {
+    const listed = await shell.json(`pyralog cluster list --node $RPC ${data}`);
+    const [own] = listed.get("clusters").list();
+    assert.deepEqual([own?.get("self").value, listed.get("unregistered").value], [true, []]);
+  });
+
   it("needs an administrator while the node runs, and is private", async () => {
     assert.match((await shell.attempt("pyralogd backup live.tar --home a")).stderr, /--user/);
     await shell.run(`! ls live.tar*; pyralogd backup live.tar --home a ${asRoot}`);

@@ -8,6 +8,8 @@ export interface NodeStatus {
   /** CometBFT's version that the node speaks like. */
   readonly version: string;
   readonly nodeId: string;
+  /** The id by which cluster members and discovery know the node; empty if it is not told. */
+  readonly peerId: string;
   /** The chain's genesis is marked as one for development. */
   readonly dev: boolean;
   readonly height: bigint;
@@ -28,11 +30,13 @@ export async function fetchStatus(rpc: Rpc): Promise<NodeStatus> {
   const node = isCometbft ? await queryNode(rpc, { method: "info", params: {} }) : { other };
   // CometBFT names a block before its results and its state can be read.
   const latest = member(node, "sync_info") ?? sync;
+  const peerId = member(node, "other", "peer_id");
   return {
     chainId: textAt(info, "network"),
     moniker: textAt(info, "moniker"),
     version: textAt(info, "version"),
     nodeId: textAt(info, "id"),
+    peerId: typeof peerId === "string" ? peerId : "",
     dev: member(node, "other", "dev") === "true",
     height: bigintAt(latest, "latest_block_height"),
     time: textAt(latest, "latest_block_time"),

@@ -1,13 +1,22 @@
 /**
  * `pyralog cluster list`: the chain's registry, joined with what the operator's own cluster has
  * discovered. A registered cluster is recognised by its agent's signature, never by its name.
+ * One without an agent, as `pyralogd init` founds it, is recognised only by its own members.
  */
 import { ChainError } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { discoveryMethods, fetchAdmission, fetchClusters, type DataNode } from "#client";
+import {
+  discoveryMethods,
+  fetchAdmission,
+  fetchClusters,
+  fetchStatus,
+  fetchValidators,
+  type DataNode,
+} from "#client";
 import { plain, tableFromRows, type Result } from "#render";
 import type { Context } from "../context.ts";
 import { onNode, type DataPlace } from "../data/on-node.ts";
+import { consensusAddressOf } from "../stake/halt-warning.ts";
 import { clusterJson, statusOf } from "./join.ts";
 
 type Known = etcd.KnownCluster;
@@ -52,9 +61,15 @@ async function withRegistry(
     fetchAdmission(context.rpc),
   ]);
   const endorsed = (known ?? []).filter((one) => one.chainId === chainId && one.agent.length > 0);
-  const joined = clusters.map((cluster) => ({
+  const byAgent = clusters.map((cluster) => ({
     cluster,
     found: endorsed.find(({ agent }) => context.spelled(agent, prefix).address === cluster.agent),
+  }));
+  const self = known?.find((one) => one.isSelf && !byAgent.some(({ found }) => found === one));
+  const own = self === undefined ? undefined : await operatorOf(context, self);
+  const joined = byAgent.map(({ cluster, found }) => ({
+    cluster,
+    found: cluster.agent === "" && cluster.operator === own ? self : found,
   }));
   const others = (known ?? []).filter((one) => !joined.some(({ found }) => found === one));
   const rows = joined.map(({ cluster, found }) => {
@@ -86,6 +101,14 @@ async function withRegistry(
       ...(others.length === 0 ? [] : ["", "Not in the registry:", knownTable(others)]),
     ].join("\n"),
   };
+}
+
+/** Undefined unless the RPC's node is a member of this cluster, and has a validator's key. */
+async function operatorOf({ rpc }: Context, { nodes }: Known): Promise<string | undefined> {
+  const { peerId, validatorAddress } = await fetchStatus(rpc);
+  if (!nodes.some(({ id }) => id === peerId)) return undefined;
+  const validators = await fetchValidators(rpc);
+  return validators.find((one) => consensusAddressOf(one) === validatorAddress)?.operatorAddress;
 }
 
 /** Undefined where no cluster was named and none answers in the usual place. */

@@ -124,7 +124,7 @@ function candidateOf(
   };
 }
 
-function consensusAddressOf({ consensusPubkey }: StakingValidatorMessage): string {
+export function consensusAddressOf({ consensusPubkey }: StakingValidatorMessage): string {
   return addressOfKey(keyWire.decode(consensusPubkey?.value ?? new Uint8Array()).key);
 }
 
