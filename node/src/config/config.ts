@@ -17,6 +17,8 @@ import type { RollupConfig } from "./rollup-settings.ts";
 
 export interface Config {
   readonly paths: HomePaths;
+  /** By key, `command line` or `environment` for each setting that no file decided. */
+  readonly origins: Readonly<Record<string, string>>;
   readonly general: GeneralConfig;
   readonly chain: ChainConfig;
   readonly rpc: RpcConfig;

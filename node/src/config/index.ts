@@ -79,7 +79,7 @@ export {
   type NodeKey,
   type ValidatorKey,
 } from "./keys.ts";
-export { checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
+export { atOrigin, checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
 export {
   checkNode,
   loadNode,

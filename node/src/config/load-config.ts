@@ -50,19 +50,28 @@ export function checkConfig(sources: ConfigSources): {
   const paths = homePaths(sources.home);
   const ofNetwork = networkHomeMistakes(sources.home);
   if (ofNetwork.length > 0) {
-    return {
-      config: freezeDeep({ paths, ...readSettings((_, setting) => initialOf(setting)) }),
-      mistakes: ofNetwork,
-    };
+    const initial = readSettings((_, setting) => initialOf(setting));
+    return { config: freezeDeep({ paths, origins: {}, ...initial }), mistakes: ofNetwork };
   }
   const mistakes: Mistake[] = [];
   const layers = layersOf(sources, mistakes);
-  const values = readSettings((place, setting) => readFrom(layers, { place, setting, mistakes }));
-  const config = freezeDeep({ paths, ...values });
-  mistakes.push(...layers.flatMap(unknownKeys), ...conflicts(config));
-  mistakes.push(...chainConflicts(config));
-  mistakes.push(...stateSyncConflicts(config.stateSync, paths.configToml));
+  const origins: Record<string, string> = {};
+  const values = readSettings((place, setting) =>
+    readFrom(layers, { place, setting, mistakes, origins }),
+  );
+  const config = freezeDeep({ paths, origins, ...values });
+  const conflicting = [
+    ...conflicts(config),
+    ...chainConflicts(config),
+    ...stateSyncConflicts(config.stateSync, paths.configToml),
+  ];
+  mistakes.push(...layers.flatMap(unknownKeys), ...conflicting.map((one) => atOrigin(config, one)));
   return { config, mistakes };
+}
+
+/** Names the command line or the environment instead of the file, if the value came from there. */
+export function atOrigin({ origins }: Config, mistake: Mistake): Mistake {
+  return { ...mistake, file: origins[mistake.key] ?? mistake.file };
 }
 
 /** One source of values. Texts (environment, flags) are turned into the form of the setting. */
@@ -122,11 +131,13 @@ function readFrom<Value>(
     readonly place: Place;
     readonly setting: Setting<Value>;
     readonly mistakes: Mistake[];
+    readonly origins: Record<string, string>;
   },
 ): Value {
-  const { place, setting, mistakes } = about;
+  const { place, setting, mistakes, origins } = about;
   const written = layers.flatMap((layer) => take(layer, { place, setting })).at(0);
   if (written === undefined) return initialOf(setting);
+  if (written.layer.isText) origins[settingKey(place, setting.name)] = written.layer.origin;
   const raw = rawOf(written, setting);
   const value = raw === undefined ? refused("has the wrong type") : setting.parse(raw);
   if (value.kind === "ok") return value.value;

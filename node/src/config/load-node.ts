@@ -10,7 +10,7 @@ import { loadEtcdAccess, type EtcdAccess } from "./etcd-access.ts";
 import { failoverPath } from "./failover.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
 import { loadNodeKey, loadValidatorKey, type NodeKey, type ValidatorKey } from "./keys.ts";
-import { checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
+import { atOrigin, checkConfig, loadConfig, type ConfigSources } from "./load-config.ts";
 import { readText } from "./read-text.ts";
 import { loadUpgrades } from "./upgrades.ts";
 
@@ -133,7 +133,8 @@ function unsupportedIn(config: Config, genesis: GenesisDocument): readonly Mista
     setting: Pick<Mistake, "file" | "key" | "value" | "remedy">,
   ): readonly Mistake[] => {
     const problem = featureRefusal(genesis, feature);
-    return problem === undefined ? [] : [{ code: "VALUES_CONFLICT", ...setting, problem }];
+    if (problem === undefined) return [];
+    return [atOrigin(config, { code: "VALUES_CONFLICT", ...setting, problem })];
   };
   const stateSync = { file, key: "statesync.enable", value: "true", remedy: "write false" };
   const comet = { file, key: "chain.engine", value: '"cometbft"', remedy: 'write "embedded"' };

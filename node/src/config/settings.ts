@@ -36,7 +36,7 @@ import {
   type TcpAddress,
 } from "./values.ts";
 
-type Values = Omit<Config, "paths">;
+type Values = Omit<Config, "paths" | "origins">;
 
 /** Asks `read` for each setting once. The order of the calls is the order in the files. */
 export function readSettings(read: ReadSetting): Values {

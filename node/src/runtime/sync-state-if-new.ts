@@ -4,7 +4,7 @@ import type { Crypto } from "@pyralog/chain/crypto";
 import { LightClient, LightError } from "@pyralog/chain/light";
 import { createHeight, createTime, type JsonObject } from "@pyralog/chain/types";
 import { createSyncingServer, type NodeInfo } from "#api/comet";
-import { ConfigError, type NodeSetup } from "#config";
+import { atOrigin, ConfigError, type Config, type NodeSetup } from "#config";
 import { runLight, type Logs } from "#io";
 import type { ObservedWire, WirePeer } from "#ports";
 import {
@@ -60,7 +60,7 @@ export async function syncStateIfNew(parts: Parts): Promise<void> {
       progress,
     });
   } catch (error) {
-    throw error instanceof LightError ? explain(error, config.paths.configToml) : error;
+    throw error instanceof LightError ? explain(error, config) : error;
   } finally {
     await rpc.stop();
   }
@@ -88,9 +88,10 @@ function progressToJson({ status }: SyncProgress): JsonObject {
   };
 }
 
-function explain({ code, message: problem }: LightError, file: string): ConfigError {
+function explain({ code, message: problem }: LightError, config: Config): ConfigError {
   const isOfTrust = code.startsWith("TRUST_") || code === "CHAIN_ID";
   const key = isOfTrust ? "statesync.trust_hash" : "statesync.rpc_servers";
   const remedy = "then start again";
-  return new ConfigError([{ code: "VALUE_INVALID", file, key, value: "", problem, remedy }]);
+  const named = { file: config.paths.configToml, key, value: "", problem, remedy };
+  return new ConfigError([atOrigin(config, { code: "VALUE_INVALID", ...named })]);
 }

@@ -246,6 +246,15 @@ describe("the refusals of the config", () => {
     assert.deepEqual([mistake.code, mistake.key], ["VALUES_CONFLICT", "mempool.max_tx_bytes"]);
   });
 
+  it("VALUES_CONFLICT: names the flag, the variable or the file that enabled state sync", () => {
+    const at = home({ configToml: "[statesync]\nenable = true\n" });
+    const environment = { PYRALOG_STATESYNC_ENABLE: "true" };
+    const flags = { "statesync.enable": "true" };
+    assert.equal(onlyMistake({ home: at }).file, homePaths(at).configToml);
+    assert.equal(onlyMistake({ home: at, environment }).file, "environment");
+    assert.equal(onlyMistake({ home: at, environment, flags }).file, "command line");
+  });
+
   const halves = [
     { "cluster.cert_file": "a.pem" },
     { "cluster.key_file": "a.key" },

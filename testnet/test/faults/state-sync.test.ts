@@ -83,7 +83,7 @@ describe("a node that joins by state sync", function () {
   it("ends with a wrong trusted hash, and says so", () => {
     const { status, stderr } = pyralogd("start", `--statesync.trust_hash=${"0".repeat(64)}`);
     assert.notEqual(status, 0);
-    assert.match(stderr, /statesync\.trust_hash: .* not the trusted one/);
+    assert.match(stderr, /command line: statesync\.trust_hash: .* not the trusted one/);
   });
 
   it("shows its progress while it has no peer, and syncs after a kill -9", async () => {
