@@ -15,6 +15,8 @@ import { restore } from "../../src/commands/backup/restore.ts";
 import { doctor } from "../../src/commands/doctor/doctor.ts";
 import { checkFirstHeader, checkUpgrades } from "../../src/commands/join/check-chain.ts";
 import { join as joinChain } from "../../src/commands/join/join.ts";
+import { seedsFor } from "../../src/commands/peers-with.ts";
+import { resume } from "../../src/commands/validator/resume.ts";
 import { aChain } from "../validator/stores/a-chain.ts";
 
 describe("backup, restore, doctor and join without a running node", () => {
@@ -88,6 +90,16 @@ describe("backup, restore, doctor and join without a running node", () => {
     assert.match(text, /fail +ports +p2p\.laddr .* in use/);
     assert.match(text, /fail +clock +\d+ s away/);
     assert.match(text, /warn +data-port .*without authentication/);
+  });
+
+  it("doctor says that a restored node does not sign, until it is resumed", async () => {
+    const held = join(root, "held");
+    await restore({ home: held, file });
+    const { ok, text } = await doctor({ home: held });
+    assert.ok(ok, text);
+    assert.match(text, /warn +signing +signing is off: .*restored.*pyralogd validator resume/);
+    await resume({ home: held, height: "5", confirmStopped: true });
+    assert.doesNotMatch((await doctor({ home: held })).text, /signing/);
   });
 
   it("JOIN_REFUSED: a genesis or a plan that the headers contradict", async () => {

@@ -4,6 +4,7 @@ import { checkGenesis } from "#validator/app";
 import { isRunning } from "../backup/layout.ts";
 import { checkClock, checkDisk, checkKeys } from "./check-machine.ts";
 import { checkDataPort, checkPorts, findRunning } from "./check-ports.ts";
+import { checkSigning } from "./check-signing.ts";
 import { findingsOf, type Finding } from "./finding.ts";
 
 export interface DoctorOptions {
@@ -29,6 +30,7 @@ export async function doctor(
     ...checkDisk(config),
     ...(await checkPorts(config, running)),
     ...checkKeys(config),
+    ...(hasChain ? await checkSigning(config) : []),
     ...(await checkDataPort(config, running)),
   ];
   const ok = checks.every(({ status }) => status !== "fail");

@@ -11,7 +11,8 @@ import {
 } from "#config";
 import { heightSignedOn, loadGroup } from "#federation/sign-group";
 import { openDisk } from "#io";
-import { explainHold, holdInForce, loadSignHold } from "#validator/signer";
+import type { Disk } from "#ports";
+import { explainHold, holdInForce, loadSignHold, type SignHold } from "#validator/signer";
 import { status as nodeStatus } from "../status.ts";
 import { keyAddress } from "./key-address.ts";
 import { refusal } from "./stopped-home.ts";
@@ -59,13 +60,18 @@ async function ask(home: string, path: string): Promise<SignerStatus | undefined
   return status;
 }
 
-async function statusFromFiles(home: string): Promise<SignerStatus> {
-  const paths = homePaths(home);
-  const data = await openDisk(paths.data);
+/** The hold and the resume height that are in force, by the files of the data directory. */
+export async function signHoldOn(data: Disk): Promise<SignHold> {
   const own = await loadSignHold(data);
   const shared = (await loadGroup(data))?.state.floor ?? 0n;
   const floor = shared > own.floor ? shared : own.floor;
-  const hold = holdInForce({ ...own, floor });
+  return { floor, hold: holdInForce({ ...own, floor }) };
+}
+
+async function statusFromFiles(home: string): Promise<SignerStatus> {
+  const paths = homePaths(home);
+  const data = await openDisk(paths.data);
+  const { floor, hold } = await signHoldOn(data);
   const failover = loadFailover(home) !== undefined;
   const validator = keyAddress(paths.validatorKey);
   const next = failover ? undefined : await nextHeightOf(home, validator);
