@@ -14,6 +14,8 @@ export const snapshotChannel = 0x60;
 export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
   const { config, genesis, nodeKey, etcd } = setup;
   const upgrades = setup.upgrades.map(({ name, height }) => `${name}:${height}`).join(",");
+  const { listen, external } = config.federation;
+  const discovery = listen === undefined ? undefined : (external ?? listen);
   return {
     protocol: { p2p: p2pProtocol, block: blockProtocol, app: genesis.consensusParams.version.app },
     id: hexFromBytes(ed25519Address(nodeKey.publicKey)),
@@ -31,6 +33,8 @@ export function nodeInfoOf(setup: NodeSetup, cryptoName: string): NodeInfo {
       ...(genesis.engine === undefined ? {} : { consensus: genesis.engine.name }),
       // The home's upgrades.json, for `pyralogd join`.
       ...(upgrades === "" ? {} : { upgrades }),
+      // The seed that `pyralogd join` saves.
+      ...(discovery === undefined ? {} : { federation_address: textFromTcpAddress(discovery) }),
       // Where an etcd elsewhere keeps the cluster's data.
       ...(etcd === undefined ? {} : { etcd: textFromEndpoints(etcd) }),
     },

@@ -8,7 +8,7 @@ import fc from "fast-check";
 import { after, before, describe, it } from "mocha";
 import { createHeight, parseGenesis, type Header } from "@pyralog/chain/types";
 import { init, showNodeId } from "#commands";
-import { homePaths, saveSettings } from "#config";
+import { createNodeKey, homePaths, saveSettings } from "#config";
 import { verifyArchive } from "../../src/commands/backup/archive.ts";
 import { backup } from "../../src/commands/backup/backup.ts";
 import { restore } from "../../src/commands/backup/restore.ts";
@@ -112,6 +112,21 @@ describe("backup, restore, doctor and join without a running node", () => {
     await check("hardening", 60n);
     await assert.rejects(check("hardening", 10n), { code: "JOIN_REFUSED", message: /contradicts/ });
     await assert.rejects(check("unheard-of", 60n), { code: "JOIN_REFUSED", message: /install/ });
+  });
+
+  it("join takes a seed, except for a home that has its own or stays hidden", async () => {
+    const [own, other] = [`${await showNodeId(home)}@a:1`, `${createNodeKey().peerId}@a:1`];
+    assert.deepEqual(seedsFor(home, [own, other]), [other]);
+    assert.deepEqual(seedsFor(home, ["no-id@a:1"]), []);
+    for (const [key, value] of [
+      ["federation.seeds", own],
+      ["federation.laddr", ""],
+      ["p2p.pex", "false"],
+    ]) {
+      fs.cpSync(home, join(root, key), { recursive: true });
+      saveSettings(join(root, key), { [key]: value });
+      assert.deepEqual(seedsFor(join(root, key), [other]), []);
+    }
   });
 
   it("ARGUMENT_INVALID: join checks its arguments before it asks anybody", async () => {

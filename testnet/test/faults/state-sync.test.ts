@@ -80,6 +80,12 @@ describe("a node that joins by state sync", function () {
     removeHome(root);
   });
 
+  it("has the member as its discovery seed", () => {
+    const peer = printed(pyralogd("config", "get", "p2p.persistent_peers")).trim();
+    const seed = peer.replace(/\d+$/, (p2p) => String(Number(p2p) + 3));
+    assert.equal(printed(pyralogd("config", "get", "federation.seeds")).trim(), seed);
+  });
+
   it("ends with a wrong trusted hash, and says so", () => {
     const { status, stderr } = pyralogd("start", `--statesync.trust_hash=${"0".repeat(64)}`);
     assert.notEqual(status, 0);

@@ -9,6 +9,8 @@ import { runLight } from "#io";
 export interface ServerStatus {
   /** The server's own p2p address, and some of its peers': `NODE_ID@HOST:PORT`. */
   readonly peers: readonly string[];
+  /** Its discovery address in the same form; none if it tells none that can be dialled. */
+  readonly seeds: readonly string[];
   /** Its upgrades.json. */
   readonly upgrades: readonly Upgrade[];
   readonly earliestHeight: bigint;
@@ -54,6 +56,7 @@ export async function fetchStatus(url: string): Promise<ServerStatus> {
     parse: (result) => ({
       isCometbft: result.get("node_info").get("other").get("peer_id").absent,
       peers: peerOf(result.get("node_info"), { host, seenAt: host }),
+      seeds: seedOf(result.get("node_info"), host),
       upgrades: upgradesFromText(result.get("node_info").get("other").get("upgrades").text()),
       earliestHeight: result.get("sync_info").get("earliest_block_height").int64(),
     }),
@@ -78,12 +81,22 @@ export async function fetchStatus(url: string): Promise<ServerStatus> {
   return { ...own, peers: [...own.peers, ...others].slice(0, peersMax) };
 }
 
+/** Earlier releases do not tell this address. */
+function seedOf(info: JsonNode, host: string): readonly string[] {
+  const told = info.get("other").get("federation_address").text();
+  const listen = tcpAddressFromText(told);
+  if (listen.kind === "refused" || listen.value.port === 0) return [];
+  if (isLoopback(listen.value) && !isLoopback({ host, port: 0 })) return [];
+  return peerOf(info, { host, seenAt: host, told });
+}
+
 /** A node that advertises no public host is dialled where it was seen. */
 function peerOf(
   info: JsonNode,
-  { host, seenAt }: { readonly host: string; readonly seenAt: string },
+  at: { readonly host: string; readonly seenAt: string; readonly told?: string },
 ): readonly string[] {
-  const listen = tcpAddressFromText(info.get("listen_addr").text());
+  const { host, seenAt, told = info.get("listen_addr").text() } = at;
+  const listen = tcpAddressFromText(told);
   if (listen.kind === "refused") return [];
   const isLocal = ["0.0.0.0", "::"].includes(listen.value.host) || isLoopback(listen.value);
   const address = isLocal ? { ...listen.value, host: seenAt } : listen.value;

@@ -21,7 +21,7 @@ import {
 import { loadCrypto, openLightClient } from "#io";
 import { problemInGenesis, readGenesisFile } from "../genesis-file.ts";
 import { hasStarted } from "../has-started.ts";
-import { peersWith } from "../peers-with.ts";
+import { peersWith, seedsFor } from "../peers-with.ts";
 import { registrationFlags } from "../registration-flags.ts";
 import { shellLine } from "../shell-line.ts";
 import { showNodeId } from "../show-node-id.ts";
@@ -93,7 +93,9 @@ export async function join(options: JoinOptions): Promise<string> {
   saveSettings(home, settings);
   const peers = peersWith(home, chain.peers);
   saveSettings(home, { "p2p.persistent_peers": peers.join(",") });
-  return report({ ...options, url }, { ...chain, peers });
+  const seeds = options.settings?.["federation.seeds"] === "" ? [] : seedsFor(home, chain.seeds);
+  if (seeds.length > 0) saveSettings(home, { "federation.seeds": seeds.join(",") });
+  return report({ ...options, url }, { ...chain, peers, seeds });
 }
 
 function serverFrom(text: string): string {
@@ -165,14 +167,14 @@ function adoptChain(home: string, chain: Chain): void {
 
 function report(options: JoinOptions, chain: Chain): string {
   const { home, url, stake = "AMOUNT", from = "OPERATOR", stateSync = true } = options;
-  const { chainId, genesisHash, genesisCheck, peers } = chain;
+  const { chainId, genesisHash, genesisCheck, peers, seeds } = chain;
   const flags = registrationFlags(home, loadConfig({ home }).general.moniker).flat();
   const command = ["pyralog", "validator", "register", stake, ...flags];
   const register = shellLine([...command, "--node", url, "--from", from]);
   const upgrades = chain.upgrades.map(({ name, height }) => ({ name, height: String(height) }));
   const nodeId = showNodeId(home);
   if (options.json === true) {
-    const facts = { genesisHash, genesisCheck, upgrades, peers, stateSync, register };
+    const facts = { genesisHash, genesisCheck, upgrades, peers, seeds, stateSync, register };
     return JSON.stringify({ home, chainId, nodeId, ...facts });
   }
   const proofOf = (height: string): string =>
@@ -184,6 +186,7 @@ function report(options: JoinOptions, chain: Chain): string {
     `            ${genesisChecks[genesisCheck]}`,
     ...upgrades.map(({ name, height }) => `upgrade     ${name} at ${height}, ${proofOf(height)}`),
     ...peers.map((peer) => `peer        ${peer}`),
+    ...seeds.map((seed) => `seed        ${seed}`),
     `start it:   ${shellLine(["pyralogd", "start", "--home", home])}`,
     "Once it has caught up, a funded operator registers cluster, agent and validator with:",
     register,
