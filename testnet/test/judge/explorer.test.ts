@@ -11,6 +11,7 @@ import { startProxy, withValue, type Proxy } from "./explorer/a-proxy.ts";
 import { chromiumPath, launchBrowser, Visitor } from "./explorer/a-visitor.ts";
 import { forgeries, withCertificate } from "./explorer/forgeries.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
+import { connects, delegates, putKeys, signs, votes } from "./explorer/steps.ts";
 
 const programs = findEtcd();
 const markup = "<img id=injected src=x onerror=alert(1)>";
@@ -40,38 +41,6 @@ function etcdctl(...args: readonly string[]): string {
 function aFile(name: string, content: object): string {
   writeFileSync(join(home, name), JSON.stringify(content));
   return join(home, name);
-}
-
-async function signs(): Promise<void> {
-  await visitor.presses("Sign and send");
-  await visitor.sees("Done.", "dialog");
-  await visitor.presses("Close");
-}
-
-async function delegates(amount: string): Promise<void> {
-  await visitor.open("validators");
-  await visitor.presses("Delegate to c0");
-  await visitor.types("Amount in PYR", amount);
-  await visitor.presses("Review");
-  await signs();
-  await visitor.sees(`${amount} PYR`, "section:has(h2:text('Your stake'))");
-}
-
-async function votes(option: string): Promise<void> {
-  await visitor.open("governance/1");
-  await visitor.presses(`Vote ${option}`);
-  await signs();
-  await visitor.sees(`You voted ${option}.`);
-}
-
-async function connects(extension: string): Promise<void> {
-  await visitor.page.locator(".top > button.mono").press("Enter");
-  await visitor.presses("Disconnect");
-  await visitor.presses(`Add this network to ${extension}`);
-  await visitor.sees(`${extension} knows this network now.`);
-  await visitor.presses(`Connect ${extension}`);
-  await visitor.sees("Disconnect");
-  await visitor.presses("Close");
 }
 
 describe("the explorer in a browser", function () {
@@ -208,35 +177,35 @@ function signing(): void {
     await visitor.presses("Get test tokens");
     await visitor.sees("1,000 PYR", "dialog");
     await visitor.presses("Close");
-    await delegates("100");
+    await delegates(visitor, "100");
     await visitor.sees(markup);
     await visitor.audit("validators", "dark");
     await visitor.presses("Claim rewards");
     await visitor.sees("Sign and send");
     await visitor.audit("review", "dark");
-    await signs();
-    await votes("yes");
+    await signs(visitor);
+    await votes(visitor, "yes");
     await visitor.audit("proposal");
     assert.match(pyralog("gov", "tally", "1", "--json"), /"yes\w*": ?"100000000000000000000"/);
   });
 
   it("adds the network to a stand-in for Keplr, and signs through it", async () => {
     const suggested = await installKeplr(visitor.page, account("bob"));
-    await connects("Keplr");
+    await connects(visitor, "Keplr");
     assert.equal(suggested[0]?.rpc, node().rpc);
     const balances = `/cosmos/bank/v1beta1/balances/${account("bob").address}`;
     assert.equal((await fetch(suggested[0].rest + balances)).status, 200);
     assert.ok(suggested[0].features.includes("eth-secp256k1-cosmos"));
-    await delegates("20");
-    await votes("no");
+    await delegates(visitor, "20");
+    await votes(visitor, "no");
   });
 
   it("adds the network to a stand-in for MetaMask, and signs through it", async () => {
     const disconnect = await installMetaMask(visitor.page, account("carol"));
     try {
-      await connects("MetaMask");
-      await delegates("3");
-      await votes("veto");
+      await connects(visitor, "MetaMask");
+      await delegates(visitor, "3");
+      await votes(visitor, "veto");
       await visitor.open(`accounts/${account("carol").hex}`);
       await visitor.sees("Delegates 3 PYR to c0");
       await visitor.sees("Votes veto on proposal 1");
@@ -338,19 +307,6 @@ function proxied(): void {
   });
 }
 
-async function putKeys(): Promise<void> {
-  for (let first = 0; first < keyCount; first += 100) {
-    const success = Array.from({ length: 100 }, (_, at) => {
-      const key = `/many/${String(first + at).padStart(7, "0")}`;
-      return { request_put: { key: btoa(key), value: btoa(`value ${first + at}`) } };
-    });
-    const headers = { "content-type": "application/json" };
-    const request = { method: "POST", headers, body: JSON.stringify({ success }) };
-    const answer = await fetch(`http://${node().etcd}/v3/kv/txn`, request);
-    assert.equal(answer.status, 200, await answer.text());
-  }
-}
-
 function data(): void {
   it("watches and edits a key, and etcdctl sees the edit", async () => {
     await visitor.open("data/%2Fapp%2F");
@@ -374,7 +330,7 @@ function data(): void {
   });
 
   it("fetches one page of many keys at a time", async () => {
-    await putKeys();
+    await putKeys(node().etcd, keyCount);
     const total = keyCount.toLocaleString("en");
     await visitor.types("Prefix", "/many/");
     await visitor.presses("Browse");
