@@ -61,7 +61,7 @@ function findInclude(included: string, from: string): string {
 function readText(path: string): string {
   try {
     if (statSync(path).size > fileBytesMax) throw new Error(`it is above ${fileBytesMax} bytes`);
-    return textFromFile(readFileSync(path)).replaceAll("\r\n", "\n");
+    return textFromFile(readFileSync(path)).replaceAll(/\r\n?/g, "\n");
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     throw invalid(`${path} cannot be read: ${error.message}`);
