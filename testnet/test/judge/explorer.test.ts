@@ -375,7 +375,8 @@ function failures(): void {
   it("turns a killed node red", async () => {
     await visitor.open("");
     await visitor.finds(".member.up:has-text('c1n0')");
-    assert.equal(network.testnet("kill", "c1n0").status, 0);
+    const { status, stderr } = network.testnet("kill", "c1n0");
+    assert.equal(status, 0, stderr);
     await visitor.finds(".cluster.down .member.down:has-text('c1n0')");
     await visitor.audit("killed", "dark");
   });
