@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { createSecureContext } from "node:tls";
-import { ok, refused, type Result } from "@pyralog/chain/base";
+import { ok, refused, textFromFile, type Result } from "@pyralog/chain/base";
 import type { Config, EtcdConfig } from "./config.ts";
 import { ConfigError, type Mistake } from "./config-error.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
@@ -34,7 +34,7 @@ export function loadSignAccess({ cluster, paths }: Config, access: EtcdAccess): 
 }
 
 function firstLineOf(text: string | undefined): string {
-  return text?.replace(/^\uFEFF/, "").split(/\r?\n/)[0] ?? "";
+  return text?.split(/\r?\n/)[0] ?? "";
 }
 
 /** PEM, each: who signed etcd's certificates, and what this node shows of itself. */
@@ -81,7 +81,7 @@ export function loadEtcdAccess(
 function contentOf(key: string, path: string): Result<string | undefined, Found> {
   if (path === "") return ok(undefined);
   try {
-    return ok(readFileSync(path, "utf8"));
+    return ok(textFromFile(readFileSync(path)));
   } catch (error) {
     const reason = error instanceof Error && "code" in error ? String(error.code) : String(error);
     const remedy = "write the path of a file that this node may read";

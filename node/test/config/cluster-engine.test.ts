@@ -34,7 +34,7 @@ describe("the engine that keeps a cluster's data", () => {
     );
     writeFileSync(made.paths.configToml, ["[cluster]", ...lines, ""].join("\n"));
   };
-  const file = (name: string, content: string): string => {
+  const file = (name: string, content: string | Buffer): string => {
     const path = join(made.home, name);
     writeFileSync(path, content);
     return path;
@@ -87,6 +87,8 @@ describe("the engine that keeps a cluster's data", () => {
     const config = configWith({ ...named, etcd_sign_password_file: file("s", "\uFEFFword\r\n") });
     const user = { name: "sign", password: "word" };
     assert.deepEqual(loadSignAccess(config, data), { ...data, prefix: "/pyralog-sign/", user });
+    file("s", Buffer.from("\uFEFFword\r\n", "utf16le"));
+    assert.deepEqual(loadSignAccess(config, data).user, user);
   });
 
   it("can be an etcd, from the file or the environment", () => {
