@@ -1,7 +1,7 @@
 /** Sends messages to actors, and waits for their replies. */
 import { randomUUID } from "node:crypto";
 import { ActorError, invalid } from "./errors.ts";
-import { encoded, mailFrom, namesIn, textOfMail } from "./layout.ts";
+import { encoded, mailFrom, namesIn, nextOrder, textOfMail } from "./layout.ts";
 import type { Layout, Mail, Reply } from "./layout.ts";
 import { actorLimits } from "./limits.ts";
 import { ops, writtenAt, type Store } from "./store.ts";
@@ -74,7 +74,7 @@ export class ActorClient {
       success: [
         ops.delete(key),
         ops.delete(this.#layout.done(letter, letter.messageId)),
-        ops.put(mailKey, { value: JSON.stringify({ method, payload, isRemembered: true }) }),
+        ops.put(mailKey, { value: JSON.stringify({ method, payload, isRemembered: true, order: nextOrder() }) }),
       ],
     });
     return succeeded;
@@ -92,8 +92,8 @@ export class ActorClient {
     const { messageId, ...mail } = message;
     const mailbox = this.#layout.mail(actor, "messages");
     const [key, done] = [mailbox + encoded(messageId), this.#layout.done(actor, messageId)];
-    const value = textOfMail({ ...mail, isRemembered: true });
-    const answer = await this.#store.txn({
+    const value = textOfMail({ ...mail, isRemembered: true, order: nextOrder() });
+    const answer = await this.#store.batched({
       compare: [writtenAt(key, 0n), writtenAt(done, 0n)],
       success: [ops.put(key, { value }), ops.count(mailbox)],
     });

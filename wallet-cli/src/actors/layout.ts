@@ -10,7 +10,7 @@ export interface Mail extends ActorMessage {
   readonly isRemembered?: boolean;
   /** The key at which a caller waits. */
   readonly replyTo?: string;
-  /** Its place among the messages of one turn. */
+  /** Its place among the messages of one revision; see `nextOrder`. */
   readonly order?: number;
   /** In milliseconds since the epoch. */
   readonly dueAt?: number;
@@ -108,6 +108,14 @@ function exact(item: unknown): unknown {
     throw new TypeError("it holds a function or a promise");
   }
   return item;
+}
+
+let lastOrder = 0;
+
+/** Rises within a process, and follows the clock, in microseconds, between processes. */
+export function nextOrder(): number {
+  lastOrder = Math.max(lastOrder + 1, 1000 * Date.now());
+  return lastOrder;
 }
 
 export function textOfMail(mail: Mail): string {

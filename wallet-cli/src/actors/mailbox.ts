@@ -250,7 +250,7 @@ export class Mailbox {
     const stateKey = layout.state(this.#actor);
     const state = this.#state === undefined ? [] : [writtenAt(stateKey, this.#state.revision)];
     const compare = [this.#home.fence, writtenAt(item.key, item.modRevision), ...state];
-    const answer = await store.txn({ compare, success });
+    const answer = await store.batched({ compare, success });
     if (answer.succeeded) return answer;
     throw new Error(`a turn of ${this.#actor.type} ${this.#actor.id} was fenced off`);
   }

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClientError, DataNode, dataMethods, hasStatus, type Method } from "#client";
+import { Batcher } from "./batcher.ts";
 
 export interface StoreOptions {
   readonly endpoints: readonly string[];
@@ -87,6 +88,7 @@ function entryOf({ key, value, createRevision, modRevision }: etcd.KeyValue): En
 
 export class Store {
   readonly #options: StoreOptions;
+  readonly #batcher = new Batcher((request) => this.#call(dataMethods.txn, request));
   #node: Promise<DataNode> | undefined;
   #turn = 0;
   #hasAnswered = false;
@@ -100,6 +102,11 @@ export class Store {
   async txn(request: Partial<etcd.TxnRequest>): Promise<Answer> {
     const whole = { compare: [], success: [], failure: [], ...request };
     return new Answer(await this.#call(dataMethods.txn, whole));
+  }
+
+  /** As `txn`, in one round trip with others that begin at the same time. */
+  async batched({ compare, success }: Omit<etcd.TxnRequest, "failure">): Promise<Answer> {
+    return new Answer(await this.#batcher.add({ compare, success, failure: [] }));
   }
 
   async get(key: string): Promise<Entry | undefined> {

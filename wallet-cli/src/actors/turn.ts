@@ -1,7 +1,7 @@
 /** Runs a handler on a copy of the state, and collects what it wants. Nothing is written here. */
 import { randomUUID } from "node:crypto";
 import { invalid } from "./errors.ts";
-import { encoded, jsonOf, textOfMail, type Mail } from "./layout.ts";
+import { encoded, jsonOf, nextOrder, textOfMail, type Mail } from "./layout.ts";
 import { actorLimits } from "./limits.ts";
 import type { Actor, ActorAddress, ActorType } from "./types.ts";
 import { within } from "./within.ts";
@@ -50,7 +50,7 @@ export async function runTurn(turn: Turn): Promise<Effects> {
     state: JSON.parse(turn.state ?? JSON.stringify(definition.initial ?? {})),
     send({ type, id, method, payload }) {
       for (const name of [type, id]) encoded(name);
-      sent.push({ type, id, value: counted(textOfMail({ method, payload, order: sent.length })) });
+      sent.push({ type, id, value: counted(textOfMail({ method, payload, order: nextOrder() })) });
     },
     setTimer(name, { afterMs, method, payload }) {
       encoded(name);
