@@ -21,15 +21,20 @@ export interface Owned {
   readonly signal: AbortSignal;
 }
 
-const reloadMs = 200;
+/** The pause doubles while failures follow each other, as when the quota is exhausted. */
+const [reloadMsFirst, reloadMsMax] = [200, 5000];
 /** Also far below the longest delay that a timer of Node takes. */
 const sleepMsMax = 60_000;
 
 /** Resolves after the signal, when no handler runs any more. */
 export async function runBucket(host: Host, owned: Owned): Promise<void> {
-  for (let isTakeover = true; !owned.signal.aborted; isTakeover = false) {
-    const failure = await new Bucket(host, owned).run(isTakeover);
-    await sleep(reloadMs, undefined, { signal: owned.signal }).catch(() => undefined);
+  for (let [isTakeover, pauseMs] = [true, 0]; !owned.signal.aborted; isTakeover = false) {
+    const [bucket, startMs] = [new Bucket(host, owned), performance.now()];
+    const failure = await bucket.run(isTakeover);
+    host.failed(failure);
+    if (bucket.hasHandled || performance.now() - startMs > reloadMsMax) pauseMs = 0;
+    pauseMs = Math.min(Math.max(2 * pauseMs, reloadMsFirst), reloadMsMax);
+    await sleep(pauseMs, undefined, { signal: owned.signal }).catch(() => undefined);
     if (!owned.signal.aborted) host.log(`reading ${owned.name} again: ${textOf(failure)}`);
   }
 }
@@ -46,6 +51,8 @@ class Bucket {
   readonly #sleeping = new Map<string, NodeJS.Timeout>();
   /** Oldest first. */
   readonly #idle = new Set<string>();
+  /** Whether a turn has ended without a failure of the store. */
+  hasHandled = false;
 
   constructor(host: Host, owned: Owned) {
     this.#host = host;
@@ -161,6 +168,7 @@ class Bucket {
     const item = mailbox?.next();
     try {
       await (item === undefined ? undefined : mailbox?.handle(item, false));
+      this.hasHandled = true;
     } catch (error) {
       this.#failed.abort(error);
     }

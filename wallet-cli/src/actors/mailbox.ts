@@ -23,6 +23,8 @@ export interface Host {
   readonly full: Set<string>;
   /** Runs the work after all that was given before. */
   readonly alone: (work: () => Promise<void>) => Promise<void>;
+  /** Is told why a bucket has to be read again. */
+  readonly failed: (error: unknown) => void;
   readonly log: (line: string) => void;
 }
 

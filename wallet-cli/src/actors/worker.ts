@@ -11,6 +11,7 @@ import { actorLimits } from "./limits.ts";
 import type { Host } from "./mailbox.ts";
 import { ops, writtenAt, type Entry, type Store } from "./store.ts";
 import type { ActorType, WorkerOptions } from "./types.ts";
+import { within } from "./within.ts";
 
 interface Holding {
   readonly revision: bigint;
@@ -37,6 +38,8 @@ export class ActorWorker {
   readonly #name = randomUUID();
   readonly #held = new Map<string, Holding>();
   readonly #stopped = new AbortController();
+  readonly #ended = Promise.withResolvers<void>();
+  #stopping: Promise<void> | undefined;
   #lease = 0n;
   #retention: { lease: Promise<bigint>; untilMs: number; uses: number } | undefined;
   #suspect: Promise<unknown> = Promise.resolve();
@@ -60,6 +63,7 @@ export class ActorWorker {
       log: options.log ?? (() => undefined),
       full: new Set(),
       retention: () => this.#retentionLease(),
+      failed: (error) => this.#failed(error),
       alone: (work) => {
         const done = this.#suspect.then(work);
         this.#suspect = done.catch(() => undefined);
@@ -72,21 +76,54 @@ export class ActorWorker {
     return [...this.#types.keys()];
   }
 
-  /** Resolves once it is registered. Later failures are logged, and it goes on. */
+  /** Resolves after `stop`. Rejects if it stops because its keys are on another shard. */
+  get ended(): Promise<void> {
+    return this.#ended.promise;
+  }
+
+  /** Resolves once it is registered. Later failures are logged, and it goes on; but see `ended`. */
   async start(): Promise<void> {
-    await this.#tick();
-    this.#ticking = this.#keepTicking();
+    const first = this.#tick();
+    this.#ticking = first.then(
+      () => this.#keepTicking(),
+      () => undefined,
+    );
+    try {
+      await first;
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
   }
 
   /** Lets running handlers end, and hands its buckets over at once. */
-  async stop(): Promise<void> {
+  stop(): Promise<void> {
+    return (this.#stopping ??= this.#drain().then(this.#ended.resolve));
+  }
+
+  async #drain(): Promise<void> {
     this.#stopped.abort();
     await this.#ticking;
     const held = [...this.#held.values()];
     for (const { ended } of held) ended.abort();
-    await Promise.all(held.map(({ running }) => running));
+    const drained = Promise.all(held.map(({ running }) => running));
+    // A handler may take longer than the lease.
+    while ((await within(tickMs, drained)) === undefined) await this.#tick().catch(() => undefined);
     // Otherwise the lease expires.
-    await this.#host.store.revoke(this.#lease).catch(() => undefined);
+    if (this.#lease !== 0n) await this.#host.store.revoke(this.#lease).catch(() => undefined);
+  }
+
+  #failed(error: unknown): void {
+    const text = textOf(error);
+    // It was revoked, or granted after the backup that has been restored.
+    if (text.includes("requested lease not found")) this.#retention = undefined;
+    // No retry helps: the lease and the keys, or the keys themselves, are on different shards.
+    if (!/etcdserver: shard: the (?:request spans|cluster is not)/.test(text)) return;
+    if (this.#stopping !== undefined) return;
+    this.#host.log(`stopping: ${text}`);
+    this.#stopping = this.#drain().then(() => this.#ended.reject(error));
+    // A program need not await it.
+    this.ended.catch(() => undefined);
   }
 
   async #keepTicking(): Promise<void> {
@@ -94,18 +131,28 @@ export class ActorWorker {
     for (let said = ""; ;) {
       await sleep(tickMs, undefined, { signal }).catch(() => undefined);
       if (signal.aborted) return;
-      const failure = await this.#tick().then(() => "", textOf);
-      if (failure !== "" && failure !== said) this.#host.log(`cannot renew the lease: ${failure}`);
-      said = failure;
+      try {
+        await this.#tick();
+        said = "";
+      } catch (error) {
+        this.#failed(error);
+        const failure = textOf(error);
+        if (failure !== said && !signal.aborted) this.#host.log(`cannot renew the lease: ${failure}`);
+        said = failure;
+      }
     }
   }
 
+  /** A worker that is stopping leaves the roster, and keeps only buckets with running handlers. */
   async #tick(): Promise<void> {
     const { store, layout } = this.#host;
     const roster = { success: [ops.list(layout.workers()), ops.list(layout.owners())] };
+    const isStopping = this.#stopped.signal.aborted;
+    if (isStopping) await store.txn({ success: [ops.delete(layout.workers() + this.#name)] });
     let answer = await store.txn(roster);
     const isListed = answer.entries(0).some(({ key }) => key.endsWith(this.#name));
-    if (!isListed || !(await store.renew(this.#lease))) {
+    if (isStopping) await store.renew(this.#lease);
+    else if (!isListed || !(await store.renew(this.#lease))) {
       await this.#register();
       answer = await store.txn(roster);
     }

@@ -18,7 +18,11 @@ export interface Actors {
   run(
     types: Readonly<Record<string, ActorType>>,
     options?: WorkerOptions,
-  ): Promise<{ stop(): Promise<void> }>;
+  ): Promise<{
+    stop(): Promise<void>;
+    /** Resolves after `stop`. Rejects if the worker stops because its keys are on another shard. */
+    readonly ended: Promise<void>;
+  }>;
   deadLetters(): AsyncIterable<DeadLetter>;
   /** Moves a dead letter back into its mailbox; false if it is gone. */
   retry(letter: DeadLetter): Promise<boolean>;
@@ -46,7 +50,7 @@ export async function connectActors(options: ActorsOptions): Promise<Actors> {
       const worker = new ActorWorker({ store, layout, types, options: given });
       workers.push(worker);
       await worker.start();
-      return { stop: () => worker.stop() };
+      return { stop: () => worker.stop(), ended: worker.ended };
     },
     deadLetters: () => client.deadLetters(),
     retry: (letter) => client.retry(letter),

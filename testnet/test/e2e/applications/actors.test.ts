@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
 import fc from "fast-check";
 import { after, afterEach, before, beforeEach, describe, it } from "mocha";
+import { Layout, ops, Store, writtenAt } from "@pyralog/wallet-cli/actors";
+import { runBucket } from "../../../../wallet-cli/src/actors/bucket.ts";
 import { connectActors } from "../../../../wallet-cli/src/library/actors.ts";
 import { aDataPort } from "../a-data-port.ts";
 
@@ -196,6 +198,89 @@ describe("actors", () => {
     await until(async () => (await etcd.getAll().prefix(`${prefix}mail/`).count()) === 0);
     await actor.call("add", { payload: "last" });
     assert.deepEqual([[...seen], log], [[undefined, "last"], []]);
+  });
+
+  it("keep the order of messages that share a revision, and take a repeated id once", async () => {
+    const actor = actors.get("list", "one");
+    const ids = ["z", "y", "x", "z", "w", "v"];
+    const sent = await Promise.all(ids.map((id) => actor.send("add", { id, payload: id })));
+    assert.deepEqual(
+      sent.map(({ isNew }) => isNew),
+      [true, true, true, false, true, true],
+    );
+    const { kvs } = await etcd.getAll().prefix(`${prefix}mail/`).exec();
+    assert.equal(new Set(kvs.map((kv) => kv.create_revision)).size, 2);
+    await actors.run({ list });
+    assert.deepEqual(await actor.call("read"), [...new Set(ids)]);
+  });
+
+  it("let each transaction of one request succeed, fail or be refused alone", async () => {
+    const store = new Store({ endpoints: [`127.0.0.1:${port.port}`] });
+    const put = (name, { at = 0n, lease = 0n, compared = name } = {}) =>
+      store
+        .batched({
+          compare: [writtenAt(prefix + compared, at)],
+          success: [ops.put(prefix + name, { value: "x", lease })],
+        })
+        .then(
+          ({ succeeded }) => succeeded,
+          ({ message }) => message,
+        );
+    const first = await Promise.all([put("a"), put("b", { at: 1n }), put("c", { compared: "a" })]);
+    const second = await Promise.all([put("d", { lease: 1n }), put("e")]);
+    store.close();
+    assert.deepEqual(first, [true, false, false]);
+    assert.match(second[0], /lease not found/);
+    assert.deepEqual(await etcd.getAll().prefix(prefix).keys(), [`${prefix}a`, `${prefix}e`]);
+  });
+
+  it("go on when the lease of their replies is gone, as after a restore", async () => {
+    await actors.run({ list });
+    const actor = actors.get("list", "one");
+    await actor.call("add");
+    const { kvs } = await etcd.getAll().prefix(`${prefix}done/`).exec();
+    await etcd.leaseClient.leaseRevoke({ ID: kvs[0].lease });
+    assert.equal(await actor.call("add"), 2);
+  });
+
+  it("hand idle buckets over while a stopping worker finishes a turn", async () => {
+    const [entered, gate] = [Promise.withResolvers(), Promise.withResolvers()];
+    async function add(actor) {
+      entered.resolve();
+      await gate.promise;
+      actor.state.push("once");
+    }
+    const worker = await actors.run({ list: { initial: [], on: { add } } }, { leaseSeconds: 600 });
+    await actors.get("list", "one").send("add");
+    await entered.promise;
+    void worker.stop();
+    await until(async () => (await etcd.getAll().prefix(`${prefix}owners/`).count()) === 1);
+    assert.equal(await etcd.getAll().prefix(`${prefix}workers/`).count(), 0);
+    gate.resolve();
+    await worker.ended;
+    assert.deepEqual(await actors.get("list", "one").state(), ["once"]);
+  });
+
+  it("leave nothing running when they are closed while a worker starts", async () => {
+    const starting = actors.run({ list });
+    await actors.close();
+    await starting;
+    assert.equal(await etcd.getAll().prefix(prefix).count(), 0);
+  });
+
+  it("pause longer each time that the store refuses a turn", async () => {
+    const starts = [];
+    const ended = new AbortController();
+    const store = {
+      txn() {
+        if (starts.push(performance.now()) === 3) ended.abort();
+        return Promise.reject(new Error("database space exceeded"));
+      },
+    };
+    const host = { store, layout: new Layout(), failed() {}, log() {} };
+    await runBucket(host, { name: "list/0", signal: ended.signal });
+    // A lower bound, which load cannot break.
+    assert.ok(starts[2] - starts[1] > 300);
   });
 
   it("refuse bad names, values and options", async () => {

@@ -59,7 +59,7 @@ const secondsIn = (text: string | undefined): number | undefined =>
 /** What the store gave as JSON is JSON. */
 const jsonFrom = (value: unknown): JsonValue => JSON.parse(JSON.stringify(value ?? null));
 
-/** Until SIGINT or SIGTERM. */
+/** Until SIGINT or SIGTERM, or until the keys are on another shard. */
 export async function runActors(context: Context, words: RunWords): Promise<void> {
   const { output } = context;
   const types = await load(words.file);
@@ -80,12 +80,15 @@ export async function runActors(context: Context, words: RunWords): Promise<void
     await worker.start();
     const json = { event: "ready", types: worker.types, prefix: layout.prefix };
     output.answer({ json, text: `Hosting ${hosted} until Ctrl-C.` });
-    await stopped;
+    await Promise.race([stopped, worker.ended]);
     await worker.stop();
   };
-  await onActors(context, { place: words, work });
-  // The module may have left timers or sockets open.
-  setTimeout(() => process.exit(), 0).unref();
+  try {
+    await onActors(context, { place: words, work });
+  } finally {
+    // The module may have left timers or sockets open.
+    setTimeout(() => process.exit(), 0).unref();
+  }
 }
 
 /** Each export is a type; so is each member of the default export. */
