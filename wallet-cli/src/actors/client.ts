@@ -18,12 +18,14 @@ interface Posted {
 const timeoutMsUsual = 30_000;
 /** A reply that no watch has brought is looked for so often. */
 const pollMs = 500;
+/** Calls take turns at so many keys, as a new key costs more. The watch sees every value. */
+const replyKeys = 256;
 
 export class ActorClient {
   readonly #store: Store;
   readonly #layout: Layout;
   readonly #name = randomUUID();
-  /** By the key of their reply. */
+  /** By the `order` of their message, which precedes the reply. */
   readonly #callers = new Map<string, (reply: string) => void>();
   readonly #closed = new AbortController();
   #calls = 0;
@@ -92,7 +94,7 @@ export class ActorClient {
     const { messageId, ...mail } = message;
     const mailbox = this.#layout.mail(actor, "messages");
     const [key, done] = [mailbox + encoded(messageId), this.#layout.done(actor, messageId)];
-    const value = textOfMail({ ...mail, isRemembered: true, order: nextOrder() });
+    const value = textOfMail({ order: nextOrder(), ...mail, isRemembered: true });
     const answer = await this.#store.batched({
       compare: [writtenAt(key, 0n), writtenAt(done, 0n)],
       success: [ops.put(key, { value }), ops.count(mailbox)],
@@ -124,12 +126,13 @@ export class ActorClient {
   ): Promise<unknown> {
     const { method, payload, id: messageId = randomUUID(), timeoutMs = timeoutMsUsual } = asked;
     if (!(timeoutMs > 0)) throw invalid("timeoutMs is a number above zero");
-    const replyTo = this.#layout.replies(this.#name) + String(++this.#calls);
+    const replyTo = this.#layout.replies(this.#name) + String(this.#calls++ % replyKeys);
+    const order = nextOrder();
     const heard = Promise.withResolvers<string>();
     const end = performance.now() + timeoutMs;
-    this.#callers.set(replyTo, heard.resolve);
+    this.#callers.set(String(order), heard.resolve);
     try {
-      const posted = await this.#post(actor, { messageId, method, payload, replyTo });
+      const posted = await this.#post(actor, { messageId, method, payload, replyTo, order });
       let { reply } = posted;
       if (reply === undefined) void this.#watchReplies(posted.revision);
       while (reply === undefined && performance.now() < end) {
@@ -138,7 +141,7 @@ export class ActorClient {
       }
       return valueOf(reply, { ...actor, messageId });
     } finally {
-      this.#callers.delete(replyTo);
+      this.#callers.delete(String(order));
     }
   }
 
@@ -147,8 +150,9 @@ export class ActorClient {
     this.#isWatching = true;
     const [prefix, { signal }] = [this.#layout.replies(this.#name), this.#closed];
     try {
-      for await (const { key, value } of this.#store.watch(prefix, { after, signal })) {
-        this.#callers.get(key)?.(value);
+      for await (const { value } of this.#store.watch(prefix, { after, signal })) {
+        const space = value.indexOf(" ");
+        this.#callers.get(value.slice(0, space))?.(value.slice(space + 1));
       }
     } catch {
       // Callers poll meanwhile, and the next call watches again.

@@ -8,7 +8,7 @@ import type { ActorAddress, ActorMessage } from "./types.ts";
 export interface Mail extends ActorMessage {
   /** From a client: its id is remembered, with the reply. */
   readonly isRemembered?: boolean;
-  /** The key at which a caller waits. */
+  /** The key that a caller watches for `order`, a space and the reply. Calls share it. */
   readonly replyTo?: string;
   /** Its place among the messages of one revision; see `nextOrder`. */
   readonly order?: number;

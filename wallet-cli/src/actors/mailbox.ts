@@ -238,13 +238,13 @@ export class Mailbox {
 
   async #replies(item: Item, value: string): Promise<readonly etcd.RequestOp[]> {
     const { layout, retention } = this.#host;
-    const { isRemembered, replyTo } = item.mail;
+    const { isRemembered, replyTo, order = 0 } = item.mail;
     if (isRemembered !== true) return [];
-    // A sender must not make the worker write anywhere else.
-    const isAwaited = replyTo?.startsWith(`${layout.prefix}replies/`) === true;
-    const keys = [layout.done(this.#actor, idOf(item)), ...(isAwaited ? [replyTo] : [])];
     const lease = await retention();
-    return keys.map((key) => ops.put(key, { value, lease }));
+    const done = ops.put(layout.done(this.#actor, idOf(item)), { value, lease });
+    // A sender must not make the worker write anywhere else.
+    if (replyTo?.startsWith(`${layout.prefix}replies/`) !== true) return [done];
+    return [done, ops.put(replyTo, { value: `${order} ${value}`, lease })];
   }
 
   async #commit(item: Item, success: readonly etcd.RequestOp[]): Promise<Answer> {

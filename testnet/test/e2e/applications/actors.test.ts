@@ -214,6 +214,16 @@ describe("actors", () => {
     assert.deepEqual(await actor.call("read"), [...new Set(ids)]);
   });
 
+  it("give each call its own reply, at a bounded number of keys", async () => {
+    await actors.run({ echo: { on: { echo: (_, payload) => payload } } });
+    const texts = Array.from({ length: 300 }, (_, at) => `call ${at}`);
+    const replies = texts.map((payload, at) =>
+      actors.get("echo", String(at % 30)).call("echo", { payload }),
+    );
+    assert.deepEqual(await Promise.all(replies), texts);
+    assert.equal(await etcd.getAll().prefix(`${prefix}replies/`).count(), 256);
+  });
+
   it("let each transaction of one request succeed, fail or be refused alone", async () => {
     const store = new Store({ endpoints: [`127.0.0.1:${port.port}`] });
     const put = (name, { at = 0n, lease = 0n, compared = name } = {}) =>
