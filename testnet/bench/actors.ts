@@ -1,6 +1,8 @@
 /**
  * An actor's message beside a plain transaction that compares one key and writes it, on one node
  * without a chain. Sketch: a message is two transactions, its send and its turn, and one event.
+ * Together they have five compares, a count and four writes; a call adds a write and an event.
+ * The library nests concurrent ones in one request. Each plain transaction is a request.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";

@@ -1,7 +1,7 @@
 /**
- * Sends the transactions of one event loop iteration as one request, nested in a transaction without
- * compares. Each keeps its own compares, and succeeds or fails alone. etcd evaluates all compares
- * before the first write, so transactions that could affect each other go in separate requests.
+ * Sends the transactions of one event loop iteration as one request, nested in an outer one. Each
+ * keeps its own compares, and succeeds or fails alone. etcd evaluates all compares before the first
+ * write, so transactions that could affect each other go in separate requests.
  */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -37,13 +37,11 @@ export class Batcher {
   /** It compares and writes single keys only, and has operations in its success branch alone. */
   add(request: etcd.TxnRequest): Promise<etcd.TxnResponse> {
     const compared = request.compare.map(({ key }) => latin1FromBytes(key));
-    const written: string[] = [];
-    let bytes = 0;
-    for (const { requestPut, requestDeleteRange, requestRange } of request.success) {
-      const key = (requestPut ?? requestDeleteRange)?.key;
-      if (key !== undefined) written.push(latin1FromBytes(key));
-      bytes += (key?.length ?? 2 * (requestRange?.key.length ?? 0)) + (requestPut?.value.length ?? 0);
-    }
+    const written = request.success
+      .map(({ requestPut, requestDeleteRange }) => requestPut ?? requestDeleteRange)
+      .filter((write) => write !== undefined)
+      .map(({ key }) => latin1FromBytes(key));
+    const bytes = request.success.reduce((sum, operation) => sum + bytesOf(operation), 0);
     const open = this.#open;
     const fits =
       open !== undefined &&
@@ -79,7 +77,8 @@ export class Batcher {
       for (const [at, { resolve, reject }] of waiting.entries()) {
         const response = responses[at]?.responseTxn;
         if (response !== undefined) resolve({ ...response, header });
-        else reject(new ClientError({ code: "ANSWER_MALFORMED", message: "a response is missing" }));
+        else
+          reject(new ClientError({ code: "ANSWER_MALFORMED", message: "a response is missing" }));
       }
     } catch (error) {
       // One of them, with a missing lease for example, has the whole request refused.
@@ -93,4 +92,10 @@ export class Batcher {
   #sendEach(waiting: readonly Waiting[]): void {
     for (const { request, resolve } of waiting) resolve(this.#send(request));
   }
+}
+
+function bytesOf({ requestPut, requestDeleteRange, requestRange }: etcd.RequestOp): number {
+  if (requestPut !== undefined) return requestPut.key.length + requestPut.value.length;
+  const range = requestDeleteRange ?? requestRange;
+  return range === undefined ? 0 : range.key.length + range.rangeEnd.length;
 }

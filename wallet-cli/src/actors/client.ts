@@ -76,7 +76,9 @@ export class ActorClient {
       success: [
         ops.delete(key),
         ops.delete(this.#layout.done(letter, letter.messageId)),
-        ops.put(mailKey, { value: JSON.stringify({ method, payload, isRemembered: true, order: nextOrder() }) }),
+        ops.put(mailKey, {
+          value: JSON.stringify({ method, payload, isRemembered: true, order: nextOrder() }),
+        }),
       ],
     });
     return succeeded;

@@ -113,15 +113,15 @@ export class ActorWorker {
     if (this.#lease !== 0n) await this.#host.store.revoke(this.#lease).catch(() => undefined);
   }
 
-  #failed(error: unknown): void {
-    const text = textOf(error);
+  #failed(cause: unknown): void {
+    const text = textOf(cause);
     // It was revoked, or granted after the backup that has been restored.
     if (text.includes("requested lease not found")) this.#retention = undefined;
     // No retry helps: the lease and the keys, or the keys themselves, are on different shards.
     if (!/etcdserver: shard: the (?:request spans|cluster is not)/.test(text)) return;
     if (this.#stopping !== undefined) return;
     this.#host.log(`stopping: ${text}`);
-    this.#stopping = this.#drain().then(() => this.#ended.reject(error));
+    this.#stopping = this.#drain().then(() => this.#ended.reject(cause));
     // A program need not await it.
     this.ended.catch(() => undefined);
   }
@@ -137,7 +137,8 @@ export class ActorWorker {
       } catch (error) {
         this.#failed(error);
         const failure = textOf(error);
-        if (failure !== said && !signal.aborted) this.#host.log(`cannot renew the lease: ${failure}`);
+        if (failure !== said && !signal.aborted)
+          this.#host.log(`cannot renew the lease: ${failure}`);
         said = failure;
       }
     }

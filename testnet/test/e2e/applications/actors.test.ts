@@ -232,10 +232,7 @@ describe("actors", () => {
           compare: [writtenAt(prefix + compared, at)],
           success: [ops.put(prefix + name, { value: "x", lease })],
         })
-        .then(
-          ({ succeeded }) => succeeded,
-          ({ message }) => message,
-        );
+        .then(({ succeeded }) => succeeded, String);
     const first = await Promise.all([put("a"), put("b", { at: 1n }), put("c", { compared: "a" })]);
     const second = await Promise.all([put("d", { lease: 1n }), put("e")]);
     store.close();

@@ -20,6 +20,8 @@ export const list = {
   on: { add: (actor, item) => actor.state.push(item), read: (actor) => actor.state },
 };`;
 
+const signal = (child, name) => process.kill(-Number(child.pid), name);
+
 describe("actors on shards", function () {
   this.timeout(180_000);
   const children = [];
@@ -61,7 +63,7 @@ describe("actors on shards", function () {
 
   after(async () => {
     for (const child of children) {
-      if (child.exitCode === null && child.signalCode === null) process.kill(-child.pid, "SIGKILL");
+      if (child.exitCode === null && child.signalCode === null) signal(child, "SIGKILL");
     }
     etcd?.close();
     await network?.stop();
@@ -89,10 +91,10 @@ describe("actors on shards", function () {
       assert.match(cancelled.said, /leases cannot move/);
       assert.equal(await actor.call("add"), items.length + 1);
 
-      process.kill(-worker.child.pid, "SIGSTOP");
+      signal(worker.child, "SIGSTOP");
       for (const leased of ["workers", "done", "replies"]) await untilEmpty(`/actors/${leased}/`);
       assert.equal((await move("/actors/", "c0")).status, 0);
-      process.kill(-worker.child.pid, "SIGCONT");
+      signal(worker.child, "SIGCONT");
       const left = await worker.ended;
       assert.notEqual(left.status, 0);
       assert.match(left.said, /connect to c0/);
