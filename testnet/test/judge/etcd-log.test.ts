@@ -9,6 +9,7 @@ import { etcd } from "@pyralog/chain/codec";
 import {
   createEtcdClient,
   EtcdError,
+  externalEtcdLimits,
   openEtcdMember,
   putOf,
   rangeMethod,
@@ -23,6 +24,7 @@ import { openDisk, systemClock, systemEntropy, systemTimers } from "@pyralog/nod
 import { AnEtcd, etcdctl, missing, requireEtcd, succeeds, until } from "./etcd-engine/an-etcd.ts";
 
 const account = new Uint8Array(20).fill(1);
+const metrics = { count: () => undefined, set: () => undefined, observe: () => undefined };
 const etcdLimits = ["--max-txn-ops=32", "--max-request-bytes=200000"];
 
 function aPart(id: number, success: readonly etcd.RequestOp[]): etcd.ChainPart {
@@ -267,13 +269,37 @@ describe(`nodes that share an etcd${missing}`, function () {
     assert.equal(second.machine.across.checkFree(write), undefined);
   });
 
+  it("closes the sign record in under half of a node's time to stop, though etcd hangs", async () => {
+    const client = aClient("/hung/");
+    const polled = Promise.withResolvers<void>();
+    client.call = () => new Promise(() => polled.resolve());
+    let waitedMs = 0;
+    const counted = (delayMs: number, task: () => void) => {
+      waitedMs += delayMs;
+      return systemTimers.after(0, task);
+    };
+    const [timers, disk] = [
+      { ...systemTimers, after: counted },
+      await openDisk(join(folder, "hung")),
+    ];
+    const parts = { ...world, timers, client, disk, metrics };
+    const record = new EtcdSignRecord({ ...parts, node: "a", prefix: "/hung/" });
+    await record.start(() => ({ height: 1n, peers: 1, signed: undefined, cluster: undefined }));
+    await polled.promise;
+    await record.close();
+    assert.ok(waitedMs < 1000, `its timers add up to ${waitedMs} ms`);
+  });
+
   it("shares a sign record that one member swaps, and that a loss does not reset", async () => {
-    const metrics = { count: () => undefined, set: () => undefined, observe: () => undefined };
     // A slow machine must not make a request time out.
+    const timeouts = new Set<number>([
+      signGroupLimits.requestMsMax,
+      externalEtcdLimits.signCloseMsMax,
+    ]);
     const timers = {
       ...systemTimers,
       after: (delayMs: number, task: () => void) =>
-        systemTimers.after(delayMs === signGroupLimits.requestMsMax ? 60_000 : delayMs, task),
+        systemTimers.after(timeouts.has(delayMs) ? 60_000 : delayMs, task),
     };
     const aSigner = async (node: string): Promise<EtcdSignRecord> => {
       const [client, disk] = [aClient("/sign/"), await openDisk(join(folder, `sign-${node}`))];

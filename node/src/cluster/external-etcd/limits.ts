@@ -38,6 +38,8 @@ export const externalEtcdLimits = {
   /** How often a node renews it: for the cluster's data, and for the sign record. */
   electionMs: 1000,
   signElectionMs: 250,
+  /** Of each of the two waits in closing the sign record: a node has 2 seconds to stop. */
+  signCloseMsMax: 300,
   /** Revisions that are remembered as written through a port; older ones are looked up. */
   revisionsRemembered: 100_000,
 } as const;

@@ -128,10 +128,11 @@ export class EtcdSignRecord implements SharedRecord {
   }
 
   async close(): Promise<void> {
-    if (this.#ownReport !== undefined) await this.#within(this.#election.close());
+    const { signCloseMsMax } = externalEtcdLimits;
+    if (this.#ownReport !== undefined) await this.#within(this.#election.close(), signCloseMsMax);
     this.#options.client.close();
     // It may be writing the group's file.
-    if (this.#refreshing !== undefined) await this.#within(this.#refreshing);
+    if (this.#refreshing !== undefined) await this.#within(this.#refreshing, signCloseMsMax);
   }
 
   async read(): Promise<SignRevision | undefined> {
@@ -224,10 +225,13 @@ export class EtcdSignRecord implements SharedRecord {
   }
 
   /** Resolves with undefined if etcd refuses, or takes longer than a vote may wait. */
-  #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
+  #within<Value>(
+    work: Promise<Value>,
+    waitMs: number = signGroupLimits.requestMsMax,
+  ): Promise<Value | undefined> {
     const { timers, client } = this.#options;
     return new Promise((resolve, reject) => {
-      const cancel = timers.after(signGroupLimits.requestMsMax, () => resolve(undefined));
+      const cancel = timers.after(waitMs, () => resolve(undefined));
       work.finally(cancel).then(resolve, (error: unknown) => {
         if (!(error instanceof EtcdError)) return reject(error);
         client.report(error);
