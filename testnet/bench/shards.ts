@@ -72,6 +72,7 @@ async function measure(shards: number): Promise<Cost> {
         prefix: bytesFromText(`/p${index}/`),
         shard: `s${index % shards}`,
         sampleMs: 0,
+        isDryRun: false,
       };
       await root.call(shardMethods.move, { request, repeatable: true });
     }

@@ -32,6 +32,13 @@ export function defineShard(group: Command): void {
         commands.removeShard(context, { shard, ...placeIn(own) }),
       ),
     );
+  atPlace(group.command("skip <shard>"))
+    .description("let a restored root go on without a shard that is lost for good")
+    .action(
+      run(({ commands, context, args: [shard = ""], own }) =>
+        commands.skipShard(context, { shard, ...placeIn(own) }),
+      ),
+    );
   atPlace(group.command("balance"))
     .description("propose moves from size and write rate, and make them when confirmed")
     .action(run(({ commands, context, own }) => commands.balanceShards(context, placeIn(own))));

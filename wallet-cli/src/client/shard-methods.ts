@@ -18,6 +18,7 @@ export const shardMethods = {
   list: administered("List", changeMsMax),
   add: administered("Add", changeMsMax),
   remove: administered("Remove", changeMsMax),
+  skip: administered("Skip", changeMsMax),
   move: administered("Move", moveMsMax),
 };
 

@@ -91,7 +91,14 @@ export { importRecords } from "./data/import.ts";
 export { proveFinality } from "./finality/verbs.ts";
 export { provedReads, verifyIfAsked } from "./verify/load.ts";
 export { changeSet, incrementCounter, listConflicts } from "./data/crdt.ts";
-export { addShard, balanceShards, listShards, moveShard, removeShard } from "./shard/shards.ts";
+export {
+  addShard,
+  balanceShards,
+  listShards,
+  moveShard,
+  removeShard,
+  skipShard,
+} from "./shard/shards.ts";
 export { applyTopology } from "./replica/apply.ts";
 export { addReplica, promoteReplica, removeReplica } from "./replica/change.ts";
 export { listReplicas, showReplicas } from "./replica/show.ts";

@@ -79,13 +79,15 @@ export const shardJoinRequestWire = message("pyralog.cluster.v1.ShardJoinRequest
   root: string(1),
 });
 
-/** `Add` and `Remove` take a shard, `Move` also a prefix, and `List` only `sampleMs`. */
+/** `Add`, `Remove` and `Skip` take a shard, `Move` also a prefix, and `List` only `sampleMs`. */
 export const shardRequestWire = message("pyralog.cluster.v1.ShardRequest", {
   /** A name or an id. */
   shard: string(1),
   prefix: bytes(2),
   /** For how long writes are counted. */
   sampleMs: uint32(3),
+  /** The change is checked against the map, and not made. */
+  isDryRun: bool(4),
 });
 export type ShardRequest = MessageValue<typeof shardRequestWire>;
 
@@ -96,5 +98,7 @@ export const shardsResponseWire = message("pyralog.cluster.v1.ShardsResponse", {
   self: string(3),
   /** Only from `List`. */
   loads: repeated(4, shardLoadWire),
+  /** Ids of the shards that have not answered since a restore; `map` may be old. */
+  unheard: strings(5),
 });
 export type ShardsResponse = MessageValue<typeof shardsResponseWire>;

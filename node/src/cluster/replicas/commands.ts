@@ -159,7 +159,7 @@ export const shardCommandWire = message("pyralog.cluster.ShardCommand", {
     6,
     message("pyralog.cluster.MoveFailure", { number: safeUint64(1), reason: string(2) }),
   ),
-  /** The id of a shard whose map is not newer than the root's. */
+  /** The id of a shard that a restored one no longer waits for. */
   heard: string(7),
 });
 export type ShardCommand = MessageValue<typeof shardCommandWire>;

@@ -98,7 +98,7 @@ export class Routes {
       const home = describeShard(this.shards.get(id) ?? { id, name, endpoints: [] });
       return new ClusterError("REPLICA_NOT_HOME", `send this request to ${home}`);
     }
-    const refusal = this.shards.isSharded ? this.shards.check(request) : undefined;
+    const refusal = this.#checkShard(request, access);
     if (refusal !== undefined) return refusal;
     if (access === "read" || this.#all.length === 0) return undefined;
     for (const put of putsOf(request)) {
@@ -152,6 +152,12 @@ export class Routes {
       replicas.add(replica);
     }
     return replicas.size > 0 ? ok([...replicas]) : refused(new ClusterError("REPLICA_NOT_SHARED"));
+  }
+
+  #checkShard(request: Request, access: "read" | "write"): ClusterError | undefined {
+    const { shards } = this;
+    if (!shards.isSharded) return undefined;
+    return shards.check(request) ?? (access === "write" ? shards.checkWrite(request) : undefined);
   }
 
   #isOwn(request: Request): boolean {

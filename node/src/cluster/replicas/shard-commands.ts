@@ -36,30 +36,22 @@ export function* applyShardCommand(context: Context, command: ShardCommand): Wor
 }
 
 /**
- * If a restored root changed its old map, its version could pass that of a newer one. The shards
- * would then give up prefixes whose only copy they have.
+ * A restored shard accepts no write until it knows the newest map. Nor does a restored root change
+ * its old map: the version could pass that of a newer one, and shards would then give up prefixes
+ * whose only copy they have.
  */
 export function awaitShardsAfterRestore(context: Context): void {
-  const { isRoot, state } = context.routes.shards;
-  if (isRoot) save(context, { unheard: state.map.shards.slice(1).map(({ id }) => id) });
+  const { isSharded, isRoot, state } = context.routes.shards;
+  const ids = state.map.shards.map(({ id }) => id);
+  if (isSharded) save(context, { unheard: isRoot ? ids.slice(1) : ids.slice(0, 1) });
 }
 
-/** A shard that is gone for good can be removed without its answer. */
-function checkHeard(shards: Shards, next: etcd.ShardMap): Refusal {
-  const { unheard } = shards.state;
-  if (unheard.length === 0 || unheard.some((id) => !isListed(next, id))) return undefined;
-  const names = unheard.slice(0, 5).map((id) => shards.get(id)?.name);
-  return new ClusterError("SHARD_UNHEARD", `start, restore or remove ${names.join(", ")}`);
-}
-
-function isListed({ shards }: etcd.ShardMap, id: string): boolean {
-  return shards.some((shard) => shard.id === id);
-}
-
-/** Shards that only the newer map names have not answered either. */
-function unheardWith({ unheard, map }: ShardState, next: etcd.ShardMap): readonly string[] {
-  if (unheard.length === 0) return [];
-  return next.shards.map(({ id }) => id).filter((id) => unheard.includes(id) || !isListed(map, id));
+/** Shards that only the newer map names have not answered the root either. */
+function unheardWith({ isRoot, state }: Shards, next: etcd.ShardMap): readonly string[] {
+  const { unheard, map } = state;
+  if (!isRoot || unheard.length === 0) return unheard;
+  const known = new Set(map.shards.map(({ id }) => id));
+  return next.shards.map(({ id }) => id).filter((id) => unheard.includes(id) || !known.has(id));
 }
 
 function* takeMap(context: Context, { self, map, isCopy }: ShardCommand): Work<Refusal> {
@@ -70,9 +62,9 @@ function* takeMap(context: Context, { self, map, isCopy }: ShardCommand): Work<R
   if (!isSameRoot || (!isCopy && map.version !== state.map.version + 1)) {
     return new ClusterError("SHARD_BUSY", "the map changed meanwhile; try again");
   }
-  const error = isCopy ? undefined : checkHeard(shards, map);
+  const error = isCopy ? undefined : shards.checkHeard();
   if (error !== undefined || map.version <= state.map.version) return error;
-  yield* adoptMap(context, { self, map, unheard: unheardWith(state, map) });
+  yield* adoptMap(context, { self, map, unheard: unheardWith(shards, map) });
   return undefined;
 }
 

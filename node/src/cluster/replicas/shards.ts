@@ -15,7 +15,7 @@ import {
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { storagePrefix } from "@pyralog/chain/modules";
-import { ClusterError, endless, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { ClusterError, endless, isReadOnly, touchedKeys, type KeyRange } from "#cluster/mvcc";
 import { rangeOfPrefix, type Replica } from "./replica.ts";
 import { operationsOf, type Request } from "./requests.ts";
 
@@ -33,7 +33,7 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
   failure: string(5),
   /** Of the users that were last copied from the root. */
   usersDigest: string(6),
-  /** On a restored root, the shards that have not answered since. They may have a newer map. */
+  /** Those not heard from since a restore, who may have a newer map: the root, or all others. */
   unheard: strings(7),
 });
 export type ShardState = MessageValue<typeof shardStateWire>;
@@ -172,6 +172,21 @@ export class Shards {
     if (this.isRoot || userChanges.every((name) => request[name] === undefined)) return undefined;
     const [root] = this.#state.map.shards;
     return new ClusterError("SHARD_NOT_ROOT", `send this request to ${describeShard(root)}`);
+  }
+
+  /** After a restore the map may be old, so a write could go to keys that have moved away. */
+  checkWrite({ put, deleteRange, bulkBatch, txn }: Request): ClusterError | undefined {
+    if (this.#state.unheard.length === 0) return undefined;
+    const isWrite =
+      (put ?? deleteRange ?? bulkBatch) !== undefined || (txn !== undefined && !isReadOnly(txn));
+    return isWrite ? this.checkHeard() : undefined;
+  }
+
+  checkHeard(): ClusterError | undefined {
+    const names = this.#state.unheard.slice(0, 5).map((id) => this.get(id)?.name);
+    if (names.length === 0) return undefined;
+    const orSkip = this.isRoot ? "; if one is lost for good, run shard skip" : "";
+    return new ClusterError("SHARD_UNHEARD", `start or restore ${names.join(", ")}${orSkip}`);
   }
 
   #shardAt(index: number): etcd.Shard | undefined {

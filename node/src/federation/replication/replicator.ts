@@ -18,7 +18,13 @@ import { subscribe } from "./subscriber.ts";
 type Request = Partial<etcd.InternalRaftRequest>;
 
 /** Refusals after which the request has had no effect, and may succeed a moment later. */
-const rerouted = ["REPLICA_MOVING", "REPLICA_UNREACHABLE", "KEY_HELD", "CHAIN_BEHIND"];
+const rerouted = [
+  "REPLICA_MOVING",
+  "REPLICA_UNREACHABLE",
+  "KEY_HELD",
+  "CHAIN_BEHIND",
+  "SHARD_UNHEARD",
+];
 
 export class Replicator {
   readonly admin: Administration;

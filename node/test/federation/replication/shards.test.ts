@@ -4,11 +4,12 @@ import { etcd } from "@pyralog/chain/codec";
 import { replicasRestoredNote, shardCommandWire } from "#cluster/replicas";
 import { federated, keyOf, prefix, putOf, puts } from "./a-federation.ts";
 
-function ask(site, [action, shard = "", moved = ""]) {
+function ask(site, [action, shard = "", moved = "", isDryRun = false]) {
   return site.replicator.sharding.administer(action, {
     shard,
     prefix: bytesFromText(moved),
     sampleMs: 0,
+    isDryRun,
   });
 }
 
@@ -154,9 +155,14 @@ describe("shards", () => {
       await markRestored(c0);
       const { shards } = c0.backend.machine.replicas.routes;
       await until(() => shards.state.unheard.length === 1);
-      const refusal = { code: "SHARD_UNHEARD", message: /start, restore or remove c1$/ };
+      const refusal = { code: "SHARD_UNHEARD", message: /start or restore c1; .* shard skip$/ };
       await assert.rejects(ask(c0, ["move", "c2", "/r/"]), refusal);
-      await assert.rejects(ask(c0, ["remove", "c2"]), refusal);
+      await assert.rejects(ask(c0, ["move", "c0", "/p/"]), refusal);
+      for (const name of ["c1", "c2"]) await assert.rejects(ask(c0, ["remove", name]), refusal);
+      await assert.rejects(c0.put("/q/a=would vanish"), refusal);
+      await assert.rejects(c0.txn({ success: puts("/q/a=would vanish") }), refusal);
+      await assert.rejects(c0.delete("/q/a"), refusal);
+      assert.deepEqual((await ask(c0, ["list"])).unheard, ["id-c1"]);
       network.heal();
       await until(() => shards.state.unheard.length === 0);
       await ask(c0, ["move", "c2", "/r/"]);
@@ -166,14 +172,42 @@ describe("shards", () => {
   );
 
   it(
-    "let a restored root remove a shard that is gone",
+    "let a restored root go on without a shard that is lost",
     sharded(async ({ c0, c2, isolate, until }) => {
       isolate(c2);
       await markRestored(c0);
       await until(() => c0.backend.machine.replicas.routes.shards.state.unheard.length === 1);
+      await assert.rejects(ask(c0, ["skip", "c1"]), /not waiting for c1/);
+      await ask(c0, ["skip", "c2"]);
+      await c0.put("/other=2");
       await ask(c0, ["remove", "c2"]);
       await ask(c0, ["move", "c0", "/p/"]);
       assert.deepEqual(await c0.records(), ["a=1"]);
+    }),
+  );
+
+  it(
+    "serve reads but no write after their own restore, until the root has called",
+    sharded(async ({ c0, c1, network, isolate }) => {
+      isolate(c1);
+      await markRestored(c1);
+      await assert.rejects(c1.put("a=2"), { code: "SHARD_UNHEARD", message: /restore c0$/ });
+      assert.deepEqual(await c1.records(), ["a=1"]);
+      network.heal();
+      await ask(c0, ["move", "c1", "/q/"]);
+      await c1.put("a=2");
+      assert.deepEqual(await c0.records(), ["a=2"]);
+    }),
+  );
+
+  it(
+    "check a dry run against the map, and change nothing",
+    sharded(async ({ c0 }) => {
+      const { version } = c0.replicator.sharding.described.map;
+      await assert.rejects(ask(c0, ["move", "nosuch", "/p/", true]), /no shard is named/);
+      await assert.rejects(ask(c0, ["remove", "c1", "", true]), /still owns/);
+      await ask(c0, ["move", "c2", "/p/", true]);
+      assert.equal((await ask(c0, ["remove", "c2", "", true])).map.version, version);
     }),
   );
 

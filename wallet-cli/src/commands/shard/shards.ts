@@ -1,6 +1,6 @@
-/** `pyralog shard add | list | move | remove | balance`. Any shard passes them to the root. */
+/** The commands of `pyralog shard`. Any shard passes them to the root. */
 import { etcd } from "@pyralog/chain/codec";
-import { enrolShard, shardMethods, type DataNode } from "#client";
+import { ClientError, enrolShard, shardMethods, type DataNode } from "#client";
 import { plain, tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { accessOf, isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
@@ -19,7 +19,7 @@ const administer: typeof onNode = (context, options) =>
   onNode(context, { ...options, needs: rootRole });
 
 export async function listShards(context: Context, place: DataPlace): Promise<void> {
-  const { map, loads } = await administer(context, {
+  const { map, loads, unheard } = await administer(context, {
     place,
     work: (node) => node.call(shardMethods.list, blank),
   });
@@ -40,13 +40,16 @@ export async function listShards(context: Context, place: DataPlace): Promise<vo
     ].map((cell) => plain(cell)),
   );
   const move = map.move === undefined ? null : moveJson(map, map.move);
+  const waitingFor = unheard.map((id) => nameIn(map, id));
+  const waiting = `The restored root waits for ${waitingFor.join(", ")}: this map may be old.`;
   context.output.answer({
-    json: { version: map.version, shards, move },
+    json: { version: map.version, shards, move, waitingFor },
     text: [
       tableFromRows(["shard", "prefixes", "keys", "bytes", "endpoints"], rows),
       ...(move === null
         ? []
         : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
+      ...(waitingFor.length === 0 ? [] : [plain(waiting)]),
     ].join("\n"),
   });
 }
@@ -58,12 +61,16 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
   const work = (node: DataNode): Promise<etcd.ShardsResponse> => {
     if (!endpoint.includes(":")) return node.call(shardMethods.add, { ...blank, shard: endpoint });
     const as = (user: string | undefined) =>
-      administer(context, {
+      onNode(context, {
         place: { ...place, endpoint, user },
         work: (added) => enrolShard(node, added),
       });
     // A new cluster has no users, even if the root has.
     return as(place.user).catch((error: unknown) => {
+      if (isAbsent(error, endpoint)) {
+        const message = `no cluster answers at ${endpoint}; start the new shard first`;
+        throw new ClientError({ code: "NODE_UNREACHABLE", message, cause: error });
+      }
       if (!String(error).includes("authentication is not enabled")) throw error;
       return as(undefined);
     });
@@ -75,12 +82,39 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
   });
 }
 
+/** The usual advice, to change `--endpoint`, is wrong for the address in the argument. */
+function isAbsent(error: unknown, endpoint: string): boolean {
+  const text = String(error);
+  return text.includes("--endpoint") && text.includes(endpoint.replace(/^https?:\/\//, ""));
+}
+
 export async function removeShard(context: Context, asked: Named): Promise<void> {
   const { shard } = asked;
-  if (isDryRun(context, `remove the shard ${shard}`)) return;
-  const work = (node: DataNode) => node.call(shardMethods.remove, { ...blank, shard });
+  const work = (node: DataNode) => node.call(shardMethods.remove, { ...blankIn(context), shard });
   const { map } = await administer(context, { place: asked, work });
+  if (isDryRun(context, `remove the shard ${shard}`)) return;
   answer(context, { map, text: `${shard} is no longer a shard. You can stop its nodes.` });
+}
+
+export async function skipShard(context: Context, asked: Named): Promise<void> {
+  const { shard } = asked;
+  const place = { ...asked, password: (await accessOf(context, asked)).user?.password };
+  const skip = (request: etcd.ShardRequest) =>
+    administer(context, { place, work: (node) => node.call(shardMethods.skip, request) });
+  await skip({ ...blank, shard, isDryRun: true });
+  if (isDryRun(context, `stop waiting for ${shard}`)) return;
+  await context.prompter.confirm(
+    plain(
+      `Prefixes that moved to ${shard} after the root's backup go back to their old shards, ` +
+        `without the writes that ${shard} took. Is it lost for good?`,
+    ),
+  );
+  const { map } = await skip({ ...blank, shard });
+  answer(context, { map, text: `The root no longer waits for ${shard}. Do not start it again.` });
+}
+
+function blankIn({ options }: Context): etcd.ShardRequest {
+  return { ...blank, isDryRun: options.dryRun === true };
 }
 
 export async function moveShard(
@@ -89,9 +123,9 @@ export async function moveShard(
 ): Promise<void> {
   const { shard } = asked;
   const prefix = prefixFrom(asked.prefix);
-  if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
   const work = (node: DataNode) => moveWithProgress(context, { node, prefix, shard });
   const { map } = await administer(context, { place: asked, work });
+  if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
   answer(context, { map, text: `${asked.prefix} is on ${shard}.` });
 }
 
@@ -101,6 +135,9 @@ export async function balanceShards(context: Context, place: DataPlace): Promise
     place: signed,
     work: (node) => node.call(shardMethods.list, { ...blank, sampleMs }),
   });
+  for (const { shard } of loads.filter(({ isReachable }) => !isReachable)) {
+    context.output.say(plain(`${nameIn(map, shard)} is unreachable, and is left out.`));
+  }
   const planned = planBalance(loads);
   const moves = planned.map(({ load, ...shards }) => ({
     ...moveJson(map, { prefix: load.prefix, ...shards }),
@@ -130,7 +167,9 @@ function moveWithProgress(
 ): Promise<etcd.ShardsResponse> {
   const text = plain(`Moving ${shown(move.prefix)}; the move goes on if you interrupt this.`);
   const timer = setInterval(() => context.output.say(text), progressEveryMs);
-  return node.call(shardMethods.move, { ...blank, ...move }).finally(() => clearInterval(timer));
+  return node
+    .call(shardMethods.move, { ...blankIn(context), ...move })
+    .finally(() => clearInterval(timer));
 }
 
 function answer(context: Context, { map, text }: { map: etcd.ShardMap; text: string }): void {
@@ -149,7 +188,10 @@ function shardsJson({ shards, assignments }: etcd.ShardMap) {
   });
 }
 
-function moveJson({ shards }: etcd.ShardMap, move: Pick<etcd.ShardMove, "prefix" | "from" | "to">) {
-  const nameOf = (id: string): string => shards.find((shard) => shard.id === id)?.name ?? id;
-  return { prefix: shown(move.prefix), from: nameOf(move.from), to: nameOf(move.to) };
+function moveJson(map: etcd.ShardMap, move: Pick<etcd.ShardMove, "prefix" | "from" | "to">) {
+  return { prefix: shown(move.prefix), from: nameIn(map, move.from), to: nameIn(map, move.to) };
+}
+
+function nameIn({ shards }: etcd.ShardMap, id: string): string {
+  return shards.find((shard) => shard.id === id)?.name ?? id;
 }

@@ -25,8 +25,8 @@ export function shardMethods(handler: ClusterHandler): Methods {
       { request: etcd.shardMapRequestWire, response },
       (_request, caller) => {
         handler.assertKnown(caller);
-        const { map, self } = handler.backend.machine.replicas.routes.shards.state;
-        return Promise.resolve({ header: handler.header(), map, self, loads: [] });
+        const { map, self, unheard } = handler.backend.machine.replicas.routes.shards.state;
+        return Promise.resolve({ header: handler.header(), map, self, loads: [], unheard });
       },
     ),
     "/pyralog.cluster.v1.Shards/Join": unary(
@@ -41,5 +41,6 @@ export function shardMethods(handler: ClusterHandler): Methods {
     "/pyralog.cluster.v1.Shards/Add": administered("add"),
     "/pyralog.cluster.v1.Shards/Move": administered("move"),
     "/pyralog.cluster.v1.Shards/Remove": administered("remove"),
+    "/pyralog.cluster.v1.Shards/Skip": administered("skip"),
   };
 }

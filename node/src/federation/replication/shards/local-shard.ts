@@ -41,6 +41,7 @@ export class LocalShard {
       (map !== undefined && map.version > before.map.version) ||
       (users !== undefined && users.digest !== before.usersDigest);
     if (isNew) await this.command({ map, users, isCopy: true });
+    await this.#endWaiting(version);
     const { moving, state } = this.shards;
     return {
       version: state.map.version,
@@ -52,6 +53,14 @@ export class LocalShard {
       failure: state.failure,
       newer: state.map.version > version ? state.map : undefined,
     };
+  }
+
+  /** A root that does not know of a restore leaves the map out of its first call. */
+  async #endWaiting(rootVersion: number): Promise<void> {
+    const { isRoot, state } = this.shards;
+    const [heard] = state.unheard;
+    if (isRoot || heard === undefined || state.map.version < rootVersion) return;
+    await this.command({ heard });
   }
 
   /** Counts writes by watching all keys for `sampleMs`. */

@@ -13,8 +13,8 @@ import { invalid, shardNamed, withMove, withoutShard, withShard } from "./map-ch
 import { reportWire, type ShardCall } from "./messages.ts";
 import { callShard, RootShard } from "./root-shard.ts";
 
-export type ShardAction = "list" | "add" | "move" | "remove";
-const actions: readonly ShardAction[] = ["list", "add", "move", "remove"];
+export type ShardAction = "list" | "add" | "move" | "remove" | "skip";
+const actions: readonly ShardAction[] = ["list", "add", "move", "remove", "skip"];
 
 export class Sharding {
   readonly #parts: Parts;
@@ -31,8 +31,8 @@ export class Sharding {
 
   /** This member's copy of the map. */
   get described(): etcd.ShardsResponse {
-    const { map, self } = this.#local.shards.state;
-    return { header: undefined, map, self, loads: [] };
+    const { map, self, unheard } = this.#local.shards.state;
+    return { header: undefined, map, self, loads: [], unheard };
   }
 
   tick(): void {
@@ -60,9 +60,12 @@ export class Sharding {
       return { ...etcd.shardsResponseWire.decode(value), self: this.described.self };
     }
     if (action === "list") return this.#list(request.sampleMs);
+    if (action !== "skip") await this.#hearAll();
+    if (request.isDryRun) return this.#simulate(action, request);
     if (action === "add") await this.#add(request.shard);
     if (action === "move") await this.#move(request);
     if (action === "remove") await this.#remove(request.shard);
+    if (action === "skip") await this.#local.command({ heard: await this.#awaited(request.shard) });
     // A shard that is down gets the map when it returns.
     const syncs = this.described.map.shards.map((shard) => attempt(this.#root.sync(shard)));
     await this.#parts.within(linkLimits.describeMsMax, Promise.all(syncs));
@@ -123,6 +126,32 @@ export class Sharding {
       return { ...etcd.shardLoadWire.decode(value ?? emptyBytes), shard: shard.id };
     });
     return { ...this.described, map, loads: await Promise.all(loads) };
+  }
+
+  /** @throws ClusterError while a restored root cannot reach a shard */
+  async #hearAll(): Promise<void> {
+    const { shards } = this.#local;
+    const unheard = shards.state.unheard.flatMap((id) => shards.get(id) ?? []);
+    await Promise.all(unheard.map((shard) => attempt(this.#root.sync(shard))));
+    const error = shards.checkHeard();
+    if (error !== undefined) throw error;
+  }
+
+  async #awaited(text: string): Promise<string> {
+    const { id, name } = shardNamed(await this.#map(), text);
+    if (this.described.unheard.includes(id)) return id;
+    throw invalid(`the root is not waiting for ${name}`);
+  }
+
+  /** Refuses what the map refuses, and changes nothing. */
+  async #simulate(action: ShardAction, request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
+    const map = await this.#map();
+    const { prefix, shard } = request;
+    if (action === "add") await this.#resolve(shard);
+    if (action === "move") withMove(map, { prefix, to: shardNamed(map, shard).id });
+    if (action === "remove") withoutShard(map, shardNamed(map, shard));
+    if (action === "skip") await this.#awaited(shard);
+    return { ...this.described, map };
   }
 
   async #add(text: string): Promise<void> {
