@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { describe, it } from "mocha";
-import { format } from "prettier";
+import { format } from "oxfmt";
 import { settingsListed } from "../node/src/config/settings.ts";
 import { cliPage } from "./reference/cli.ts";
 import { configurationPage } from "./reference/configuration.ts";
@@ -15,7 +15,7 @@ const pages = {
 describe("the generated reference", () => {
   for (const [path, generate] of Object.entries(pages)) {
     it(`is what ${path} says`, async () => {
-      const expected = await format(await generate(), { parser: "markdown" });
+      const { code: expected } = await format("page.md", await generate());
       if (process.env["UPDATE"] === "1") writeFileSync(path, expected);
       assert.equal(readFileSync(path, "utf8"), expected, "UPDATE=1 rewrites it");
     });

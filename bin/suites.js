@@ -23,16 +23,7 @@ export const checks = [
   ["typescript/tsc", "-p", "tsconfig.source.json"],
   ["typescript/tsc", "-p", "explorer/page"],
   ["oxlint/oxlint", "--type-aware", "--deny-warnings", "."],
-  [
-    "prettier/prettier",
-    "--check",
-    "--cache",
-    "--cache-strategy=content",
-    // Whoever formats one file without a cache empties the usual place.
-    "--cache-location=node_modules/.cache/pyralog/prettier",
-    "--log-level=warn",
-    ".",
-  ],
+  ["oxfmt/oxfmt", "--check"],
   ["knip/knip"],
 ];
 

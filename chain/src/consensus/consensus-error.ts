@@ -6,7 +6,9 @@ import { ChainError } from "#base";
  * - `REORGANISATION_TOO_DEEP`: under proof of work, a chain with more work replaces a final block.
  */
 export type ConsensusErrorCode =
-  "SIGN_RECORD_MALFORMED" | "WAL_ENTRY_MALFORMED" | "REORGANISATION_TOO_DEEP";
+  | "SIGN_RECORD_MALFORMED"
+  | "WAL_ENTRY_MALFORMED"
+  | "REORGANISATION_TOO_DEEP";
 
 /** Consensus cannot go on: its own bytes do not read back, or finality was broken. */
 export class ConsensusError extends ChainError<ConsensusErrorCode> {}

@@ -14,4 +14,8 @@ export type PeerEffect =
   | { readonly kind: "ban"; readonly peer: PeerId; readonly reason: BanReason };
 
 export type BanReason =
-  "FRAME_MALFORMED" | "SNAPSHOT_INVALID" | "CHUNK_INVALID" | "HISTORY_INVALID" | "STALLED";
+  | "FRAME_MALFORMED"
+  | "SNAPSHOT_INVALID"
+  | "CHUNK_INVALID"
+  | "HISTORY_INVALID"
+  | "STALLED";

@@ -21,7 +21,9 @@ interface Deposit {
 
 /** What a batch is made from: entries of the chain's queue, and signed operations. */
 export type Request =
-  Deposit | { readonly kind: "forcedExit"; readonly owner: Uint8Array } | VerifiedIntent;
+  | Deposit
+  | { readonly kind: "forcedExit"; readonly owner: Uint8Array }
+  | VerifiedIntent;
 
 export interface Applied {
   readonly tree: AccountTree;

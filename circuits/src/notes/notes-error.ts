@@ -7,6 +7,9 @@ import { ChainError } from "@pyralog/chain/base";
  * - `MEMO_TOO_LONG`: over 512 bytes of UTF-8, or ending in an empty character.
  */
 export type NotesErrorCode =
-  "SHIELDED_ADDRESS_INVALID" | "VIEWING_KEY_INVALID" | "RECEIPT_INVALID" | "MEMO_TOO_LONG";
+  | "SHIELDED_ADDRESS_INVALID"
+  | "VIEWING_KEY_INVALID"
+  | "RECEIPT_INVALID"
+  | "MEMO_TOO_LONG";
 
 export class NotesError extends ChainError<NotesErrorCode> {}

@@ -8,7 +8,12 @@ import { timeFromWire, timeToRfc3339 } from "@pyralog/chain/types";
 import { invalid } from "./json-mapping-error.ts";
 
 export type Json =
-  string | number | boolean | null | readonly Json[] | { readonly [name: string]: Json };
+  | string
+  | number
+  | boolean
+  | null
+  | readonly Json[]
+  | { readonly [name: string]: Json };
 
 /** The message of a type URL, if it is known. */
 export type Known = (typeUrl: string) => Message<object> | undefined;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
-import { format } from "prettier";
+import { format } from "oxfmt";
 import { describe, it } from "mocha";
 import { AssertionFailure } from "@pyralog/chain/base";
 import { heldForOthers, relations, assertLimits } from "../../src/runtime/limit-relations.ts";
@@ -66,7 +66,7 @@ describe("the table of limits", () => {
   });
 
   it("is what docs/reference/limits.md says", async () => {
-    const expected = await format(documentOf(createLimits()), { parser: "markdown" });
+    const { code: expected } = await format("limits.md", documentOf(createLimits()));
     if (process.env["UPDATE"] === "1") writeFileSync(path, expected);
     assert.equal(readFileSync(path, "utf8"), expected, "UPDATE=1 writes it anew");
   });

@@ -35,13 +35,8 @@ function ask<Request, Response>(
   const { path, wires, request, metadata = new grpc.Metadata() } = call;
   const decode = (bytes: Buffer): Response => wires[1].decode(bytes);
   return new Promise((resolve, reject) => {
-    client.makeUnaryRequest(
-      path,
-      encoderOf(wires[0]),
-      decode,
-      request,
-      metadata,
-      (error, answer) => (answer === undefined ? reject(error) : resolve(answer)),
+    client.makeUnaryRequest(path, encoderOf(wires[0]), decode, request, metadata, (error, answer) =>
+      answer === undefined ? reject(error) : resolve(answer),
     );
   });
 }

@@ -5,7 +5,12 @@
 import { plain, withoutControls } from "./plain.ts";
 
 export type JsonValue =
-  string | number | boolean | null | readonly JsonValue[] | { readonly [name: string]: JsonValue };
+  | string
+  | number
+  | boolean
+  | null
+  | readonly JsonValue[]
+  | { readonly [name: string]: JsonValue };
 
 export interface Result {
   readonly json: { readonly [name: string]: JsonValue };

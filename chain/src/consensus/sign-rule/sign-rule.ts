@@ -30,7 +30,11 @@ import type { Lock, SignedMessage, SignRecord, SignRequest, SignStep } from "./s
  * - `LOCK_VIOLATED`: a block other than the locked one, without a later proof of lock (L29).
  */
 export type SignRefusal =
-  "STEP_PASSED" | "SIGNED_OTHERWISE" | "LOCK_FORGOTTEN" | "LOCK_MISSING" | "LOCK_VIOLATED";
+  | "STEP_PASSED"
+  | "SIGNED_OTHERWISE"
+  | "LOCK_FORGOTTEN"
+  | "LOCK_MISSING"
+  | "LOCK_VIOLATED";
 
 /** What becomes the record once its two signatures are made. */
 export type UnsignedRecord = Omit<SignRecord, "signature" | "extensionSignature">;

@@ -47,7 +47,8 @@ export interface FormOutcome {
   readonly cpuUsed: bigint;
   /** Nothing on success. Then the events stay all the same: they tell what happened. */
   readonly failure:
-    { readonly codespace: string; readonly code: number; readonly log: string } | undefined;
+    | { readonly codespace: string; readonly code: number; readonly log: string }
+    | undefined;
 }
 
 export interface FormedTransaction {

@@ -4,7 +4,8 @@ import type { Clock } from "#ports";
 import type { RpcBackend } from "./backend.ts";
 
 export type Readiness =
-  { readonly kind: "ready" } | { readonly kind: "unready"; readonly reasons: readonly string[] };
+  | { readonly kind: "ready" }
+  | { readonly kind: "unready"; readonly reasons: readonly string[] };
 
 /** Blocks over which the interval is measured. */
 const sampleBlocks = 10n;

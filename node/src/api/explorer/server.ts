@@ -25,7 +25,8 @@ export interface ExplorerParts {
   /** Returns the folder of the built page. */
   readonly findSite: () => Promise<string>;
   readonly chain:
-    { readonly rpc: Upstream; readonly wallets: NonNullable<Site["wallets"]> } | undefined;
+    | { readonly rpc: Upstream; readonly wallets: NonNullable<Site["wallets"]> }
+    | undefined;
   /** The cluster's JSON gateway, or why there is none. */
   readonly data: () => Upstream | string;
   readonly map: (hasDetails: boolean) => Promise<NetworkMap>;

@@ -11,7 +11,12 @@ import type { JsonObject } from "@pyralog/chain/types";
  * - `SERVER`: a subscription ended that nobody ended.
  */
 export type RpcErrorCode =
-  "PARSE" | "REQUEST_INVALID" | "METHOD_UNKNOWN" | "PARAMS_INVALID" | "INTERNAL" | "SERVER";
+  | "PARSE"
+  | "REQUEST_INVALID"
+  | "METHOD_UNKNOWN"
+  | "PARAMS_INVALID"
+  | "INTERNAL"
+  | "SERVER";
 
 /** Its message is the answer's `data`: CometBFT's words. */
 export class RpcError extends ChainError<RpcErrorCode> {}

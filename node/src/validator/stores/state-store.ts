@@ -84,7 +84,8 @@ export class StateStore {
   #base: Height;
   /** What `loadValidators` gave last, and the record that it was counted on from. */
   #counted:
-    { readonly from: Pointed; readonly height: bigint; readonly set: ValidatorSet } | undefined;
+    | { readonly from: Pointed; readonly height: bigint; readonly set: ValidatorSet }
+    | undefined;
   /** Heights whose results there are: what is missing between the first and the last is damage. */
   #first: bigint | undefined;
   #last: bigint;

@@ -15,7 +15,8 @@ import { holdingsOf } from "./show.ts";
 import { progressOf } from "./waiting.ts";
 
 export type OperationStatus =
-  Claim | { readonly status: "final"; readonly batch: number; readonly height: number };
+  | Claim
+  | { readonly status: "final"; readonly batch: number; readonly height: number };
 
 export interface SequencerReport {
   readonly url: string;

@@ -45,7 +45,8 @@ export class RootShard {
   readonly #given: ShardParts;
   readonly #contacts = new Map<string, Contact>();
   #users:
-    { readonly at: string; readonly digest: string; readonly snapshot: Uint8Array } | undefined;
+    | { readonly at: string; readonly digest: string; readonly snapshot: Uint8Array }
+    | undefined;
   #isChanging = false;
 
   constructor(given: ShardParts) {
