@@ -11,6 +11,7 @@ import {
   Fleet,
   History,
   Signatures,
+  signsAfter,
 } from "@pyralog/testnet/scenarios";
 import { aHome, removeHome } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
@@ -44,7 +45,9 @@ describe("four validators", function () {
   });
 
   it("are seen to sign, so that their silence would be seen too (CUT_LEAKS)", async () => {
-    const height = await fleet.heightMax();
+    // Three are enough for the first blocks, so the fourth may have signed none yet.
+    await signsAfter(fleet, { victim: 0, witness: 1, height: 0n });
+    const height = await fleet.heightOf(1);
     await assert.rejects(assertSilent(fleet, { victim: 0, witness: 1, from: 1n, to: height }), {
       code: "CUT_LEAKS",
     });
