@@ -76,7 +76,7 @@ export class BulkWrites {
       if (leases.get(lease) === undefined) return refused(new ClusterError("LEASE_NOT_FOUND"));
     }
     yield* this.#write(batch);
-    const revision = versions.revision + 1;
+    const revision = versions.next;
     if (mark === undefined) this.#admit();
     this.#store.set(markName, encodeMark({ sequence, revision }));
     return ok({ kind: "bulkBatch", writtenAt: revision });

@@ -287,7 +287,8 @@ export class KeyValueMachine {
     assert(!this.#isSaving, "changes are taken once those before are saved");
     assert(!this.#versions.hasChanges, "changes are taken between entries");
     this.#isSaving = true;
-    const { revision, compactRevision, cleanedRevision, gaps, storage } = this.#versions;
+    const { revision, compactRevision, cleanedRevision, purgedRevision, gaps, storage } =
+      this.#versions;
     const index = this.#appliedIndex;
     const state = { appliedIndex: index, revision, compactRevision, cleanedRevision, gaps };
     const parts = [
@@ -296,7 +297,10 @@ export class KeyValueMachine {
       this.replicas.takeWrites(isWhole),
       this.#savedMap?.takeWrites() ?? nothingUnsaved,
     ];
-    const writes = [storage.stateWrite(state), ...this.features.takeWrites()];
+    const writes = [
+      storage.stateWrite({ ...state, purgedRevision }),
+      ...this.features.takeWrites(),
+    ];
     const own = {
       writes: writes.concat(this.#notes.takeWrites()),
       saved: () => void (this.#isSaving = false),
@@ -304,8 +308,10 @@ export class KeyValueMachine {
     return { index, ...joinUnsaved([own, ...parts]) };
   }
 
+  /** Also while a shard move holds compacted versions. */
   get isClean(): boolean {
-    return this.#versions.isClean && this.replicas.log.store.isClean;
+    const versions = this.#versions;
+    return (versions.isClean || versions.holdsCleaning()) && this.replicas.log.store.isClean;
   }
 
   /** Removes compacted data, visiting at most `max` keys and versions. Returns false when done. */
@@ -314,7 +320,7 @@ export class KeyValueMachine {
   }
 
   #endRevision(): void {
-    if (this.#versions.endRevision()) this.#watches.notify();
+    this.#watches.endRevision();
   }
 
   #refusalOf(request: Request): ClusterError | undefined {

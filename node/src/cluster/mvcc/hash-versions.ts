@@ -16,31 +16,46 @@ export interface KvHash {
 
 const bytesPerStep = 64 * 1024;
 
-/** Revision zero means the current one. A concurrent compaction restarts the hash. */
+/**
+ * Revision zero means the current one. A concurrent compaction or purge restarts the hash.
+ * @yields between blocks
+ */
 export function* hashVersions(
   versions: Versions,
   revision: bigint,
 ): Work<Result<KvHash, ClusterError>> {
   const error = checkRevision(versions, revision);
   if (error !== undefined) return refused(error);
-  const hashRevision = revision > 0n ? Number(revision) : versions.revision;
+  let hashRevision = revision > 0n ? Number(revision) : versions.revision;
   for (;;) {
-    const { compactRevision } = versions;
-    if (hashRevision < compactRevision) return refused(new ClusterError("REVISION_COMPACTED"));
-    let hash = 0;
-    let bytes = 0;
-    for (const block of versions.blocksUntil(hashRevision)) {
-      hash = (hash + sumOf(versions, { block, hashRevision })) >>> 0;
-      bytes += block.length;
-      if (bytes < bytesPerStep && !versions.cache.isPauseDue()) continue;
-      bytes = 0;
-      yield;
-      if (compactRevision !== versions.compactRevision) break;
+    while (versions.purgedRevision > versions.revision) yield;
+    const { compactRevision, purgedRevision } = versions;
+    if (revision <= 0n && hashRevision < purgedRevision) hashRevision = versions.revision;
+    if (hashRevision < Math.max(compactRevision, purgedRevision)) {
+      return refused(new ClusterError("REVISION_COMPACTED"));
     }
-    if (compactRevision === versions.compactRevision) {
-      return ok({ hash, compactRevision, hashRevision });
-    }
+    const hash = yield* sumAll(versions, hashRevision);
+    if (hash !== undefined) return ok({ hash, compactRevision, hashRevision });
   }
+}
+
+/**
+ * Returns undefined if a compaction or a purge has come between.
+ * @yields between blocks
+ */
+function* sumAll(versions: Versions, hashRevision: number): Work<number | undefined> {
+  const { compactRevision, purgedRevision } = versions;
+  let [hash, bytes] = [0, 0];
+  for (const block of versions.blocksUntil(hashRevision)) {
+    hash = (hash + sumOf(versions, { block, hashRevision })) >>> 0;
+    bytes += block.length;
+    if (bytes < bytesPerStep && !versions.cache.isPauseDue()) continue;
+    bytes = 0;
+    yield;
+    if (compactRevision !== versions.compactRevision) return undefined;
+    if (purgedRevision !== versions.purgedRevision) return undefined;
+  }
+  return hash;
 }
 
 /** Whether replaced versions have been removed yet makes no difference. */

@@ -15,7 +15,9 @@ import {
   type CountedRead,
 } from "./read-range.ts";
 import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
+import { touchedKeys } from "./touched-keys.ts";
 import { transact } from "./transaction.ts";
+import type { Pin } from "./store/version-cleaner.ts";
 import type { Versions } from "./versions.ts";
 
 /** @throws ClusterError from any of its steps */
@@ -78,7 +80,9 @@ export class SnapshotReads {
 
   /** A TxnResponse, for a transaction that writes nothing in either branch. */
   txn(request: etcd.TxnRequest, header: Header): Encoding {
-    return this.#pinned(this.#txn(request, header), this.#keyspace.versions.compactRevision);
+    const { compactRevision } = this.#keyspace.versions;
+    const ranges = (): Iterable<KeyRange> => touchedKeys({ txn: request });
+    return this.#pinned(this.#txn(request, header), { compactRevision, ranges });
   }
 
   /** Revision zero means the current one. The caller must close the scan. @throws ClusterError */
@@ -89,8 +93,9 @@ export class SnapshotReads {
   deferred(reply: Reply): (header: Header, bytesMax?: number) => Encoding {
     const { versions } = this.#keyspace;
     const { compactRevision } = versions;
+    const read = { compactRevision, ranges: () => rangesOf(reply) };
     return (header, bytesMax) =>
-      this.#pinned(new ReplyEncoder(versions, bytesMax).encode(reply, header), compactRevision);
+      this.#pinned(new ReplyEncoder(versions, bytesMax).encode(reply, header), read);
   }
 
   /** Called when this machine is replaced and its table entries are dropped. */
@@ -111,20 +116,39 @@ export class SnapshotReads {
     return yield* new ReplyEncoder(this.#keyspace.versions).encode(reply.value, header);
   }
 
-  *#pinned(work: Encoding, compactRevision: number): Encoding {
-    const release = this.#keyspace.versions.pin(compactRevision);
-    if (release === undefined) throw new ClusterError("REVISION_COMPACTED");
+  *#pinned(
+    work: Encoding,
+    read: { compactRevision: number; ranges: () => Iterable<KeyRange> },
+  ): Encoding {
+    const pin = this.#keyspace.versions.pin(read.compactRevision);
+    if (pin === undefined) throw new ClusterError("REVISION_COMPACTED");
     try {
       while (!this.#isClosed) {
+        if (pin.purged.length > 0) assertKept(pin, read.ranges());
         const step = work.next();
         if (step.done === true) return step.value;
         yield;
       }
       throw new ClusterError("STATE_REPLACED");
     } finally {
-      release();
+      pin.release();
     }
   }
+}
+
+/** @throws ClusterError if keys of the ranges have moved to another shard during the read */
+function assertKept({ purged }: Pin, ranges: Iterable<KeyRange>): void {
+  for (const { from, to } of ranges) {
+    const isGone = purged.some((one) => one.from < to && from < one.to);
+    if (isGone) throw new ClusterError("REPLICA_MOVING");
+  }
+}
+
+function rangesOf(reply: Reply): readonly KeyRange[] {
+  if (reply.kind === "range") return [reply.read.range];
+  if (reply.kind === "reads") return reply.reads.map(({ range }) => range);
+  if (reply.kind === "txn") return reply.replies.flatMap((one) => rangesOf(one.reply));
+  return reply.kind === "deleteRange" && reply.previous ? [reply.previous.range] : [];
 }
 
 /** Field 2 of a RangeResponse. */
@@ -141,6 +165,7 @@ const pageMisses = 64;
 class Scan {
   readonly revision: number;
   readonly close: () => void;
+  readonly #pin: Pin;
   readonly #versions: Versions;
   readonly #isReplaced: () => boolean;
 
@@ -148,10 +173,11 @@ class Scan {
   constructor(versions: Versions, options: { revision: bigint; isReplaced: () => boolean }) {
     const error = checkRevision(versions, options.revision);
     if (error !== undefined) throw error;
-    const release = versions.pin(versions.compactRevision);
-    if (release === undefined) throw new ClusterError("REVISION_COMPACTED");
+    const pin = versions.pin(versions.compactRevision);
+    if (pin === undefined) throw new ClusterError("REVISION_COMPACTED");
     this.revision = options.revision > 0n ? Number(options.revision) : versions.revision;
-    this.close = release;
+    this.close = pin.release;
+    this.#pin = pin;
     this.#versions = versions;
     this.#isReplaced = options.isReplaced;
   }
@@ -162,6 +188,7 @@ class Scan {
     const writer = new Writer();
     for (let { from } = range, isDone = false; !isDone;) {
       if (this.#isReplaced()) throw new ClusterError("STATE_REPLACED");
+      assertKept(this.#pin, [{ from, to: range.to }]);
       writer.clear();
       const last = this.#fill(writer, { range: { from, to: range.to }, before });
       isDone = last === undefined;

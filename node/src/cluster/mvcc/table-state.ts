@@ -15,6 +15,7 @@ export interface TableState {
   readonly gaps?: readonly RevisionGap[];
   /** Whether the saved index matches the blocks. A release without an index drops this field. */
   readonly isIndexed?: boolean;
+  readonly purgedRevision?: number;
 }
 
 const wire = message("pyralog.cluster.TableState", {
@@ -27,6 +28,7 @@ const wire = message("pyralog.cluster.TableState", {
     message("pyralog.cluster.RevisionGap", { after: safeUint64(1), before: safeUint64(2) }),
   ),
   isIndexed: bool(6),
+  purgedRevision: safeUint64(7),
 });
 
 export function encodeState(state: TableState): Uint8Array {
@@ -37,6 +39,7 @@ export function encodeState(state: TableState): Uint8Array {
     cleanedRevision: BigInt(state.cleanedRevision),
     gaps: state.gaps ?? [],
     isIndexed: state.isIndexed ?? false,
+    purgedRevision: state.purgedRevision ?? 0,
   });
 }
 
@@ -49,6 +52,7 @@ export function decodeState(encoded: Uint8Array): TableState {
     cleanedRevision: Number(state.cleanedRevision),
     gaps: state.gaps,
     isIndexed: state.isIndexed,
+    purgedRevision: state.purgedRevision,
   };
 }
 

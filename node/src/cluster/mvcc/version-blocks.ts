@@ -5,27 +5,36 @@
  */
 import { defined, passing } from "@pyralog/chain/base";
 import type { TableWrite } from "#ports";
+import { CachedBlock } from "./store/cached-block.ts";
+import { nameFromSpan } from "./key-range.ts";
+import { isLate, listed } from "./store/late-versions.ts";
 import type { Entry } from "./pages/leaf.ts";
-import { Cached, type PageCache } from "./pages/page-cache.ts";
+import type { PageCache } from "./pages/page-cache.ts";
 import type { CommittedValues, Unsaved } from "./pages/page-store.ts";
+import { StoredRecord } from "./stored-record.ts";
 import { versionKey } from "./table-keys.ts";
 import type { VersionIndex } from "./version-index.ts";
 import {
   comparePlaces,
   headerBytes,
   keyValueAt,
+  nameOfPlace as nameOf,
   offsetOf,
   recordBytesMax,
   RecordSlab,
   withoutRecords,
   type Place,
+  type PlaceName as Name,
   type Row,
   type Written,
 } from "./version-records.ts";
 
 export type { CommittedValues };
 
-/** Consecutively written versions. The first one's position is the block's key in the engine. */
+/**
+ * Consecutively written versions. The first one's position is the block's key in the engine. A block
+ * of late versions has the place of their arrival instead, so all blocks are in the order of writing.
+ */
 export interface Block extends Place {
   readonly bytes: Uint8Array;
 }
@@ -46,30 +55,6 @@ const slabBytes = 256 * 1024;
  * small; but the longer they wait, the fewer are written twice.
  */
 const shrunkBytes = 2048;
-const cachedOverheadBytes = 400;
-
-const nameOf = (main: number, sub: number): number | string =>
-  sub === 0 ? main : `${main}.${sub}`;
-type Name = ReturnType<typeof nameOf>;
-
-class CachedBlock extends Cached {
-  readonly kind = "block";
-  readonly bytes: Uint8Array;
-  readonly #name: Name;
-  readonly #home: Map<Name, CachedBlock>;
-
-  constructor(parts: { name: Name; bytes: Uint8Array; home: Map<Name, CachedBlock> }) {
-    super();
-    this.bytes = parts.bytes;
-    this.#name = parts.name;
-    this.#home = parts.home;
-    this.countedBytes = parts.bytes.length + cachedOverheadBytes;
-  }
-
-  evicted(): void {
-    this.#home.delete(this.#name);
-  }
-}
 
 export class VersionBlocks {
   /** The block that took the last version. */
@@ -90,6 +75,8 @@ export class VersionBlocks {
   /** The number of versions in the last block while it takes more, and its offset in the slab. */
   #openCount = 0;
   #openAt = 0;
+  /** Set while the open block takes late versions: their places, which must differ within it. */
+  #openLate: Set<Name> | undefined;
   /** Where the last read ended: a range often continues in the same block. */
   #cursor:
     | (Place & { readonly bytes: Uint8Array; readonly row: Place; offset: number })
@@ -116,29 +103,32 @@ export class VersionBlocks {
 
   /** Copies a version into the `last` block, and returns its KeyValue's length. In order only. */
   add(written: Written): number {
-    this.#makeRoom(written);
-    const slab = this.#slab;
-    const start = slab.used + headerBytes;
-    slab.write(written);
-    this.#openCount++;
-    return slab.used - start;
+    this.#makeRoom(written, undefined);
+    return this.#append(written);
+  }
+
+  addLate(written: Written, arrival: Place): number {
+    const name = nameOf(written.main, written.sub);
+    if (this.last.main !== arrival.main || this.#openLate?.has(name) !== false) this.close();
+    this.#makeRoom(written, arrival);
+    (this.#openLate ??= new Set()).add(name);
+    return this.#append(written);
   }
 
   /** Adds a block to the index, in order. */
-  register(place: Place, count: number): void {
-    this.#index.blocks.push("", blockEntry(place, count));
+  register(place: Place, block: { readonly count: number; readonly isLate: boolean }): void {
+    this.#index.blocks.push(listOf(block.isLate), blockEntry(place, block.count));
     this.#index.end = { main: place.main, sub: place.sub + 1 };
   }
 
   /** The block that has the place, or else the next one. */
   blockAt(place: Place): Block | undefined {
-    const isOpen = this.#openCount > 0 && comparePlaces(this.last, place) <= 0;
-    const found = isOpen ? this.last : this.#index.blocks.until("", place);
+    const found = this.#isOpenAt(place) ? this.last : this.#index.blocks.until("", place);
     return found === undefined ? this.blockAfter(place) : this.#block(found);
   }
 
   blockAfter(place: Place): Block | undefined {
-    if (this.#openCount > 0 && comparePlaces(this.last, place) <= 0) return undefined;
+    if (this.#isOpenAt(place)) return undefined;
     const found = this.#index.blocks.after("", place);
     return found && this.#block(found);
   }
@@ -149,12 +139,26 @@ export class VersionBlocks {
    */
   *until(revision: number): Generator<Uint8Array, undefined> {
     const { blocks } = this.#index;
-    let block = blocks.after("", { main: 0, sub: 0 });
-    for (; block !== undefined && block.main <= revision; block = blocks.after("", block)) {
-      const name = nameOf(block.main, block.sub);
-      const lost = [this.#losses, this.#savingLosses].flatMap((all) => all.get(name)?.lost ?? []);
-      yield withoutRecords(this.#inMemory(block) ?? this.#stored(block), lost);
+    for (const list of [listed.blocks, listed.lateBlocks]) {
+      let block = blocks.after(list, { main: 0, sub: 0 });
+      for (; block !== undefined && block.main <= revision; block = blocks.after(list, block)) {
+        yield this.#remaining(block, this.#inMemory(block) ?? this.#stored(block));
+      }
     }
+  }
+
+  /** @yields the blocks of late versions that arrived from that revision on */
+  *lateSince(revision: number): Generator<Block, undefined> {
+    const { blocks } = this.#index;
+    let block = blocks.after(listed.lateBlocks, { main: revision, sub: -1 });
+    for (; block; block = blocks.after(listed.lateBlocks, block)) yield this.#block(block);
+  }
+
+  keyOf(row: Row): string {
+    const bytes = this.#bytesOf({ main: row.blockMain, sub: row.blockSub });
+    const record = new StoredRecord(bytes, offsetOf(bytes, { row, from: 0 }));
+    record.next();
+    return nameFromSpan(record.key);
   }
 
   /** The version's KeyValue, possibly as a view into its block. */
@@ -174,20 +178,22 @@ export class VersionBlocks {
       bytes = new Uint8Array(lent);
       if (isAdmitted) this.#admit(nameOf(main, sub), bytes);
     }
-    const from = isSame && comparePlaces(before.row, row) <= 0 ? before.offset : 0;
+    const from = isSame && !isLate(row) && comparePlaces(before.row, row) <= 0 ? before.offset : 0;
     const offset = offsetOf(bytes, { row, from });
     this.#cursor = { main, sub, bytes, row, offset };
     return keyValueAt(bytes, offset);
   }
 
   /** Removes the version at the next checkpoint. Returns the bytes that this adds to it. */
-  remove({ main, sub, blockMain, blockSub }: Row): number {
+  remove(row: Row): number {
+    const { main, sub, blockMain, blockSub } = row;
+    const list = listOf(isLate(row));
     const place = { main: blockMain, sub: blockSub };
     if (comparePlaces(place, this.last) === 0) this.close();
     const { blocks } = this.#index;
-    const left = defined(blocks.until("", place), "the index has each block").count - 1;
-    if (left === 0) blocks.remove("", place);
-    else blocks.replace("", blockEntry(place, left));
+    const left = defined(blocks.until(list, place), "the index has each block").count - 1;
+    if (left === 0) blocks.remove(list, place);
+    else blocks.replace(list, blockEntry(place, left));
     const name = nameOf(blockMain, blockSub);
     const known = this.#losses.get(name);
     const loss = known ?? { main: blockMain, sub: blockSub, lost: [], isEmpty: false };
@@ -201,7 +207,9 @@ export class VersionBlocks {
     if (this.#openCount === 0) return;
     const { main, sub } = this.last;
     const bytes = this.#slab.bytes.subarray(this.#openAt, this.#slab.used);
-    this.#index.blocks.replace("", blockEntry(this.last, this.#openCount));
+    const list = listOf(this.#openLate !== undefined);
+    this.#index.blocks.replace(list, blockEntry(this.last, this.#openCount));
+    this.#openLate = undefined;
     this.#openCount = 0;
     this.#unsaved.set(nameOf(main, sub), bytes);
     this.#fresh.push({ main, sub, bytes });
@@ -266,7 +274,21 @@ export class VersionBlocks {
     }
   }
 
-  #makeRoom(written: Written): void {
+  #isOpenAt(place: Place): boolean {
+    const isOpen = this.#openCount > 0 && this.#openLate === undefined;
+    return isOpen && comparePlaces(this.last, place) <= 0;
+  }
+
+  #append(written: Written): number {
+    const slab = this.#slab;
+    const start = slab.used + headerBytes;
+    slab.write(written);
+    this.#openCount++;
+    return slab.used - start;
+  }
+
+  #makeRoom(written: Written, arrival: Place | undefined): void {
+    if (arrival === undefined && this.#openLate !== undefined) this.close();
     this.#cursor = undefined;
     const length = recordBytesMax(written);
     const end = this.#slab.used + length;
@@ -275,16 +297,24 @@ export class VersionBlocks {
     if (this.#openCount > 0 && hasRoom && end - this.#openAt <= bytesMax) return;
     this.close();
     if (!hasRoom) this.#slab = new RecordSlab(Math.max(slabBytes, length));
-    this.last = { main: written.main, sub: written.sub };
+    this.last = arrival ?? { main: written.main, sub: written.sub };
     this.#openAt = this.#slab.used;
-    this.register(this.last, 0);
+    this.register(this.last, { count: 0, isLate: arrival !== undefined });
   }
 
   #block({ main, sub }: Place): Block {
     const row = { main, sub };
     const bytes = this.#bytesOf(row);
     this.#cursor = { main, sub, bytes, row, offset: 0 };
-    return { main, sub, bytes };
+    return { main, sub, bytes: this.#remaining(row, bytes) };
+  }
+
+  /** Without the versions that the next checkpoint removes. */
+  #remaining({ main, sub }: Place, bytes: Uint8Array): Uint8Array {
+    if (this.#losses.size + this.#savingLosses.size === 0) return bytes;
+    const name = nameOf(main, sub);
+    const lost = [this.#losses, this.#savingLosses].flatMap((all) => all.get(name)?.lost ?? []);
+    return withoutRecords(bytes, lost);
   }
 
   #bytesOf(place: Place): Uint8Array {
@@ -333,6 +363,10 @@ export class VersionBlocks {
     this.#cached.delete(name);
     this.#cache.remove(block);
   }
+}
+
+function listOf(isLateBlock: boolean): string {
+  return isLateBlock ? listed.lateBlocks : listed.blocks;
 }
 
 function blockEntry({ main, sub }: Place, count: number): Entry {

@@ -35,7 +35,7 @@ export const nothingUnsaved: UnsavedIndex = { ahead: [], writes: [], saved: () =
 
 export class VersionIndex {
   readonly keys: Tree;
-  /** One entry per block, under the empty key; its `count` is the block's remaining versions. */
+  /** One entry per block, whose `count` is its remaining versions, and the `LateVersions`. */
   readonly blocks: Tree;
   readonly pages: PageStore;
   /** Blocks that begin here or later are not in the index. */

@@ -54,6 +54,13 @@ export function comparePlaces(one: Place, other: Place): number {
   return one.main === other.main ? one.sub - other.sub : one.main - other.main;
 }
 
+export type PlaceName = number | string;
+
+/** A key for maps and sets. */
+export function nameOfPlace(main: number, sub: number): PlaceName {
+  return sub === 0 ? main : `${main}.${sub}`;
+}
+
 export function spanOf(bytes: Uint8Array): etcd.Span {
   return { bytes, view: undefined, start: 0, end: bytes.length };
 }
@@ -177,15 +184,19 @@ export function offsetFrom(block: Uint8Array, { main, sub }: Place): number {
 export function withoutRecords(block: Uint8Array, lost: readonly Place[]): Uint8Array {
   if (lost.length === 0) return block;
   const kept: Uint8Array[] = [];
-  let rest = block;
-  for (const place of lost.toSorted(comparePlaces)) {
-    const at = offsetFrom(rest, place);
-    const isThere = at < rest.length && revisionAt(rest, at) === place.main;
-    if (!isThere || int32At(rest, at + 8) !== place.sub) continue;
-    kept.push(rest.subarray(0, at));
-    rest = rest.subarray(at + headerBytes + int32At(rest, at + 12));
+  const subsOf = new Map<number, Set<number>>();
+  for (const { main, sub } of lost)
+    subsOf.set(main, (subsOf.get(main) ?? new Set<number>()).add(sub));
+  let from = 0;
+  for (let at = 0; at < block.length;) {
+    const end = at + headerBytes + int32At(block, at + 12);
+    if (subsOf.get(revisionAt(block, at))?.has(int32At(block, at + 8)) === true) {
+      if (at > from) kept.push(block.subarray(from, at));
+      from = end;
+    }
+    at = end;
   }
-  return concatBytes([...kept, rest]);
+  return concatBytes([...kept, block.subarray(from)]);
 }
 
 export function revisionAt(block: Uint8Array, at: number): number {

@@ -2,6 +2,7 @@
 import type { Work } from "@pyralog/chain/base";
 import type { TableWrite } from "#ports";
 import { nameFromSpan } from "./key-range.ts";
+import { isLate, LateVersions } from "./store/late-versions.ts";
 import type { Entry } from "./pages/leaf.ts";
 import type { PageCache } from "./pages/page-cache.ts";
 import type { CommittedValues, Unsaved } from "./pages/page-store.ts";
@@ -30,6 +31,7 @@ export interface StorageOptions {
 export class VersionStorage {
   readonly index: VersionIndex;
   readonly blocks: VersionBlocks;
+  readonly late: LateVersions;
   readonly keys: StoreKeys;
   readonly savesIndex: boolean;
   removedBytes = 0;
@@ -46,6 +48,7 @@ export class VersionStorage {
     this.savesIndex = savesIndex;
     this.index = new VersionIndex({ cache, committed, prefix: keys.index });
     this.blocks = new VersionBlocks({ committed, prefix: keys.store, index: this.index });
+    this.late = new LateVersions(this.index.blocks);
   }
 
   open(state: TableState): void {
@@ -76,7 +79,7 @@ export class VersionStorage {
     const place = placeFromVersionKey(key);
     if (place.main > this.savedRevision) return;
     const isNew = comparePlaces(place, this.index.end) >= 0;
-    let count = 0;
+    let [count, isLateBlock] = [0, false];
     for (const record = new StoredRecord(block); record.next(); count++) {
       const name = nameFromSpan(record.key);
       if (isNew) {
@@ -85,12 +88,14 @@ export class VersionStorage {
         const entry = entryOf(record, { block: place, length: record.length, before });
         if (sorted === undefined) this.#add(name, entry);
         else sorted.add(name, entry);
+        isLateBlock = isLate(entry);
+        if (isLateBlock && entry.main >= (this.#loaded?.compactRevision ?? 0)) this.late.add(entry);
       }
       visit(name, record);
     }
     this.loadedRevision = place.main;
     if (!isNew) return;
-    this.blocks.register(place, count);
+    this.blocks.register(place, { count, isLate: isLateBlock });
     this.indexedVersions += count;
   }
 
@@ -124,9 +129,27 @@ export class VersionStorage {
     this.unsavedBytes += entry.bytes;
   }
 
+  /** `arrival` is a new place in the open revision, where a block of late versions may begin. */
+  writeLate(
+    given: Written,
+    options: { name: string; before: Entry | undefined; arrival: Place; compactRevision: number },
+  ): void {
+    const { name, before, arrival, compactRevision } = options;
+    const isListed = given.main >= compactRevision;
+    const following = before?.main === given.main ? Math.max(given.sub, before.sub + 1) : given.sub;
+    const place = { main: given.main, sub: following };
+    const written = { ...given, sub: isListed ? this.late.freeSub(place) : following };
+    const length = this.blocks.addLate(written, arrival);
+    const entry = entryOf(written, { block: this.blocks.last, length, before });
+    this.#add(name, entry);
+    if (isListed) this.late.add(entry);
+    this.unsavedBytes += entry.bytes;
+  }
+
   /** The version must be its key's oldest. */
   remove(name: string, row: Row): void {
     this.index.keys.remove(name, row);
+    if (isLate(row)) this.late.remove(row);
     this.index.removed(row.bytes);
     this.unsavedBytes += this.blocks.remove(row);
     this.removedBytes += row.bytes;

@@ -5,21 +5,37 @@
 import { assert, emptyBytes, passing, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { KeyHistory, type Version } from "./key-history.ts";
-import { isSingle, nameFromSpan, spanFromName, type KeyRange } from "./key-range.ts";
+import { isSingle, spanFromName, type KeyRange } from "./key-range.ts";
+import { isLate } from "./store/late-versions.ts";
 import type { Entry } from "./pages/leaf.ts";
 import type { PageCache } from "./pages/page-cache.ts";
-import { StoredRecord } from "./stored-record.ts";
-import { versionKeyBytes } from "./table-keys.ts";
+import type { StoredRecord } from "./stored-record.ts";
 import type { RevisionGap, TableState } from "./table-state.ts";
+import { VersionCleaner, type Pin } from "./store/version-cleaner.ts";
+import { lateArrivals, versionsSince } from "./store/version-log.ts";
 import {
   comparePlaces,
-  offsetFrom,
   spanOf,
   type Place,
   type Put,
   type Row,
+  type Written,
 } from "./version-records.ts";
 import { VersionStorage, type StorageOptions } from "./version-storage.ts";
+
+/** The store issues only revisions that leave `slot` when divided by `stride`. */
+export interface Numbering {
+  readonly stride: number;
+  readonly slot: number;
+}
+
+/** Hears of every version that is added or purged, but not of what compactions remove. */
+export interface VersionObserver {
+  /** `before` is the key's previous version. The spans are valid only during the call. */
+  added(name: string, written: Written, before: Row | undefined): void;
+  /** Called while the version can still be read. */
+  purging(name: string, row: Row): void;
+}
 
 /** The cache of recently read versions: its capacity, and the largest version that it takes. */
 const readCount = 1024;
@@ -28,34 +44,35 @@ const readBytesMax = 4096;
 /** Keys that long operations handle between two pauses. */
 export const keysPerStep = 32;
 
-const missesPerCleaning = 128;
-
 const noValue = spanOf(emptyBytes);
 
 export class Versions {
   /** Revisions in a gap count as compacted. */
   gaps: readonly RevisionGap[] = [];
+  /** Undefined for revisions without gaps. Set it between revisions. */
+  numbering: Numbering | undefined;
+  observer: VersionObserver | undefined;
+  /** While true, compacted versions stay. */
+  holdsCleaning: () => boolean = () => false;
+  /** The last revision with a purge. Hashes of earlier ones can no longer be computed. */
+  purgedRevision = 0;
   readonly storage: VersionStorage;
   readonly cache: PageCache;
-  /** The number of versions in the open revision. */
   #changes = 0;
+  /** After `writeAt`: the place of the next write. */
+  #at: { readonly main: number; sub: number } | undefined;
+  /** The lowest revision among the open revision's late versions. */
+  #lateFrom: number | undefined;
   /** Recently read versions by a hash of their place: watchers read the same versions. */
   readonly #read: ({ readonly row: Place; readonly record: etcd.KeyValue } | undefined)[] =
     Array.from({ length: readCount });
   #revision = 1;
-  #compacted = -1;
-  /** The revision up to which obsolete versions have been removed. */
-  #cleaned = -1;
-  /** The key at which `clean` resumes. */
-  #cleaningFrom = "";
-  /** The compaction for which versions were last removed. */
-  #cleaningFor = -1;
-  /** Reads in progress, each with the compacted revision at its beginning. */
-  readonly #pins = new Set<{ readonly compactRevision: number }>();
+  readonly #cleaner: VersionCleaner;
 
   constructor(options: StorageOptions) {
     this.storage = new VersionStorage(options);
     this.cache = options.cache;
+    this.#cleaner = new VersionCleaner(this.storage);
   }
 
   /** The last complete revision. A new store is at 1. */
@@ -63,13 +80,27 @@ export class Versions {
     return this.#revision;
   }
 
+  /** The open revision. Late versions and purges use it up too, although it has no events. */
+  get next(): number {
+    const after = this.#revision + 1;
+    if (this.#at !== undefined && this.#at.main >= after) return this.#at.main;
+    if (this.numbering === undefined) return after;
+    const { stride, slot } = this.numbering;
+    return after + ((slot - (after % stride) + stride) % stride);
+  }
+
+  /** The lowest revision that the open one writes at. */
+  get writtenFrom(): number {
+    return this.#lateFrom ?? this.next;
+  }
+
   /** −1 before the first compaction. */
   get compactRevision(): number {
-    return this.#compacted;
+    return this.#cleaner.compacted;
   }
 
   get cleanedRevision(): number {
-    return this.#cleaned;
+    return this.#cleaner.cleaned;
   }
 
   get bytes(): number {
@@ -86,7 +117,12 @@ export class Versions {
   }
 
   get isClean(): boolean {
-    return this.#cleaned === this.#compacted;
+    return this.#cleaner.cleaned === this.#cleaner.compacted;
+  }
+
+  /** The number of versions in the open revision. */
+  get changes(): number {
+    return this.#changes;
   }
 
   get hasChanges(): boolean {
@@ -100,18 +136,16 @@ export class Versions {
 
   /** A read before this place also sees what the revision in progress has written so far. */
   get present(): Place {
-    return { main: this.#revision + 1, sub: this.#changes };
+    if (this.#at !== undefined) return { ...this.#at };
+    return this.hasChanges ? { main: this.next, sub: this.#changes } : this.committed;
   }
 
   /**
-   * Retains all versions readable at that compacted revision until the returned function is called.
-   * Returns undefined if some are already gone.
+   * Retains all versions readable at that compacted revision until the pin is released. Returns
+   * undefined if some are already gone.
    */
-  pin(compactRevision: number): (() => void) | undefined {
-    if (compactRevision < this.#cleaningFor) return undefined;
-    const pin = { compactRevision };
-    this.#pins.add(pin);
-    return () => void this.#pins.delete(pin);
+  pin(compactRevision: number): Pin | undefined {
+    return this.#cleaner.pin(compactRevision);
   }
 
   history(key: string): KeyHistory | undefined {
@@ -162,6 +196,8 @@ export class Versions {
   }
 
   read({ row }: Pick<Version, "row">): etcd.KeyValue {
+    // Its place may be that of another version too.
+    if (isLate(row)) return etcd.keyValueWire.decode(passing.copy(this.encoded(row)));
     const slot = (Math.imul(row.main, 0x9e37_79b1) + row.sub) & (readCount - 1);
     const known = this.#read[slot];
     if (known !== undefined && comparePlaces(known.row, row) === 0) return known.record;
@@ -175,11 +211,11 @@ export class Versions {
   /** `name` is the key as a string, which the caller already has. */
   put(name: string, { key, value, lease }: Put): void {
     const before = this.storage.index.keys.newest(name);
-    const main = this.#revision + 1;
+    const main = this.#at?.main ?? this.next;
     const version = (before?.count ?? 0) + 1;
     const createRevision = version === 1 ? main : (before?.created ?? 0);
-    const sub = this.#changes++;
-    this.storage.write({ main, sub, key, createRevision, version, value, lease }, { name, before });
+    const sub = this.#at === undefined ? this.#changes : this.#at.sub++;
+    this.#write({ main, sub, key, createRevision, version, value, lease }, { name, before });
   }
 
   /** Writes a key of another cluster with the version that it has there. */
@@ -189,11 +225,51 @@ export class Versions {
   ): void {
     const { key, value, lease, version } = put;
     const before = this.storage.index.keys.newest(name);
-    const main = this.#revision + 1;
+    const main = this.#at?.main ?? this.next;
     const created = version === 1 ? 0 : (before?.created ?? 0);
     const createRevision = put.created ?? (created === 0 ? main : created);
-    const sub = this.#changes++;
-    this.storage.write({ main, sub, key, createRevision, version, value, lease }, { name, before });
+    const sub = this.#at === undefined ? this.#changes : this.#at.sub++;
+    this.#write({ main, sub, key, createRevision, version, value, lease }, { name, before });
+  }
+
+  /**
+   * Until `endRevision`, writes go to this place and the following ones, also if the revision is
+   * past. Call again to skip places. Their keys must have no later versions.
+   */
+  writeAt({ main, sub }: Place): void {
+    const at = this.#at;
+    const isLater = at === undefined ? !this.hasChanges : main === at.main && sub >= at.sub;
+    assert(isLater, "the writes of one entry have one revision, and are in order");
+    this.#at = { main, sub };
+  }
+
+  /**
+   * Adds a version of another shard as it is; version zero is a deletion. Its revision must be past
+   * here. Each key's versions must come in order, and different keys in any.
+   */
+  insert(name: string, written: Written): void {
+    assert(written.main <= this.#revision, "an inserted version's revision is past");
+    this.#write(written, { name, before: this.storage.index.keys.newest(name) });
+  }
+
+  /**
+   * Removes the first keys of the range with all their versions and without events, until about
+   * `max` versions are gone. Returns the key to go on from, which is the same on all members, or
+   * undefined at the end. The caller detaches the keys from their leases, in `removing`.
+   */
+  purge(
+    range: KeyRange,
+    { max, removing }: { readonly max: number; readonly removing?: (name: string) => void },
+  ): Work<string | undefined> {
+    this.#changes++;
+    this.purgedRevision = this.next;
+    return this.#cleaner.purge(range, {
+      max,
+      removing: (name, row) => {
+        this.observer?.purging(name, row);
+        removing?.(name);
+      },
+    });
   }
 
   /** The key must exist. */
@@ -205,12 +281,14 @@ export class Versions {
   /** Returns false, and creates no revision, if nothing was written. */
   endRevision(): boolean {
     const { hasChanges } = this;
-    if (hasChanges) this.#revision++;
+    if (hasChanges) this.#revision = this.next;
     this.#changes = 0;
+    this.#at = undefined;
+    this.#lateFrom = undefined;
     return hasChanges;
   }
 
-  /** Skips revisions: the next write gets `revision + 1`. */
+  /** Skips revisions: the next write gets a higher one. */
   skipTo(revision: number): void {
     assert(!this.hasChanges && revision >= this.#revision, "revisions are skipped between writes");
     this.#revision = revision;
@@ -218,57 +296,26 @@ export class Versions {
 
   /** The versions of the revision that is being written. */
   uncommitted(): Iterable<Version> {
+    if (this.#lateFrom !== undefined) return lateArrivals(this.storage, this.next);
     return this.hasChanges ? this.since(this.#revision + 1) : [];
   }
 
-  /**
-   * The revision must not be compacted. Versions may be written between steps.
-   * @yields all versions from that revision on, in order
-   */
-  *since(revision: number): Generator<Version, undefined> {
-    const { blocks, index } = this.storage;
-    let next: Place = { main: revision, sub: 0 };
-    for (let block = blocks.blockAt(next); block !== undefined;) {
-      const { changes } = index.keys;
-      const record = new StoredRecord(block.bytes, offsetFrom(block.bytes, next));
-      while (record.next()) {
-        next = { main: record.main, sub: record.sub + 1 };
-        const key = nameFromSpan(record.key);
-        yield new KeyHistory(index.keys, { key }).versionOf(rowOf(record, block));
-      }
-      // The block may have grown meanwhile.
-      block = changes === index.keys.changes ? blocks.blockAfter(block) : blocks.blockAt(next);
-    }
+  /** All versions from an uncompacted revision on, in order. Writes may go on between steps. */
+  since(revision: number): Generator<Version, undefined> {
+    return versionsSince(this.storage, revision);
   }
 
   /** Makes earlier revisions unreadable; `clean` removes their versions. */
   compact(revision: number): void {
-    this.#compacted = revision;
-    this.#cleaningFrom = "";
+    this.#cleaner.compact(revision);
   }
 
   /**
-   * Removes compacted versions, visiting at most `max` keys and versions. Returns false when done.
-   * Waits for reads that began before the compaction.
+   * Removes compacted versions, visiting at most `max` keys and versions. Returns false when done
+   * or held. Waits for reads that began before the compaction.
    */
   clean(max: number): boolean {
-    if (this.#cleaned === this.#compacted) return false;
-    for (const pin of this.#pins) if (pin.compactRevision < this.#compacted) return true;
-    this.#cleaningFor = this.#compacted;
-    const { keys } = this.storage.index;
-    const missesMax = this.cache.misses + missesPerCleaning;
-    for (let left = max; left > 0;) {
-      const key = keys.firstDead(this.#cleaningFrom);
-      if (key === undefined) {
-        this.#cleaned = this.#compacted;
-        return false;
-      }
-      const removed = this.#cleanKey(key, left);
-      this.#cleaningFrom = removed < left ? `${key}\0` : key;
-      left -= Math.max(1, removed);
-      if (this.storage.savesIndex && this.cache.misses >= missesMax) break;
-    }
-    return true;
+    return !this.isClean && !this.holdsCleaning() && this.#cleaner.clean(max);
   }
 
   /**
@@ -285,47 +332,28 @@ export class Versions {
   restore(state: TableState): void {
     this.gaps = state.gaps ?? [];
     this.#revision = state.revision;
-    this.#compacted = state.compactRevision;
-    this.#cleaned = state.cleanedRevision;
+    this.purgedRevision = state.purgedRevision ?? 0;
+    this.#cleaner.compacted = state.compactRevision;
+    this.#cleaner.cleaned = state.cleanedRevision;
     this.storage.open(state);
   }
 
-  /** Removes at most `max` obsolete versions, oldest first, and returns how many. */
-  #cleanKey(key: string, max: number): number {
-    const { keys } = this.storage.index;
-    const kept = firstKept(
-      keys.until(key, { main: this.#compacted + 1, sub: -1 }),
-      this.#compacted,
-    );
-    if (kept === undefined) return 0;
-    let removed = 0;
-    for (; removed < max; removed++) {
-      const oldest = keys.after(key, { main: 0, sub: 0 });
-      if (oldest === undefined || comparePlaces(oldest, kept) >= 0) break;
-      this.storage.remove(key, oldest);
+  #write(written: Written, known: { name: string; before: Entry | undefined }): void {
+    const { name, before } = known;
+    const { main } = written;
+    const sub = this.#changes++;
+    if (main > this.#revision) {
+      assert(this.#lateFrom === undefined, "a revision has late versions or timely ones");
+      this.storage.write(written, known);
+    } else {
+      assert(before === undefined || before.main <= main, "a key's versions come in order");
+      const { compactRevision } = this;
+      const arrival = { main: this.next, sub };
+      this.storage.writeLate(written, { name, before, arrival, compactRevision });
+      this.#lateFrom = Math.min(main, this.#lateFrom ?? main);
+      const isObsolete = before !== undefined || written.version === 0;
+      if (main <= compactRevision && isObsolete) this.#cleaner.revisit(name);
     }
-    return removed;
+    this.observer?.added(name, written, before);
   }
-}
-
-/**
- * The place before which a key's versions are obsolete, given its last one at the revision. The
- * revision's own writes, including deletions, are kept for watches that start there.
- */
-function firstKept(last: Entry | undefined, revision: number): Place | undefined {
-  const isWhole = last !== undefined && (last.main === revision || last.isDeletion);
-  return isWhole ? { main: revision, sub: 0 } : last;
-}
-
-function rowOf(record: StoredRecord, block: Place): Row {
-  return {
-    main: record.main,
-    sub: record.sub,
-    blockMain: block.main,
-    blockSub: block.sub,
-    bytes: record.length + versionKeyBytes,
-    count: record.version,
-    created: record.createRevision,
-    isDeletion: record.version === 0,
-  };
 }

@@ -47,8 +47,14 @@ const missesPerTakeMax = 128;
 const versionsPerStep = 4096;
 
 export class Watches {
+  /**
+   * The lowest revision at which a range may still get a late version. Its watches wait below that,
+   * until `wakeHeld`.
+   */
+  holdOf: (range: KeyRange) => number | undefined = () => undefined;
   #versions: Versions;
   readonly #watches = new Set<Watch>();
+  readonly #held = new Set<Watch>();
   readonly #byRange = new RangeIndex<Watch>();
   /** After `prepare`: the watches that the open revision may affect. */
   #affected: Set<Watch> | undefined;
@@ -69,11 +75,12 @@ export class Watches {
     return {
       take: (bytesMax) => this.#take(watch, bytesMax),
       progress: () => {
-        const { revision } = this.#versions;
+        const revision = this.#settled(watch);
         return watch.isIdle ? revision : Math.min(watch.position - 1, revision);
       },
       cancel: () => {
         this.#watches.delete(watch);
+        this.#held.delete(watch);
         this.#byRange.delete(range, watch);
         this.#affected?.delete(watch);
         watch.isIdle = true;
@@ -82,11 +89,11 @@ export class Watches {
   }
 
   get isPreparationDue(): boolean {
-    return this.#watches.size > 0 && this.#versions.present.sub > versionsPerStep;
+    return this.#watches.size > 0 && this.#versions.changes > versionsPerStep;
   }
 
   /**
-   * Does the work of `notify` ahead, for a long revision. Nothing more may be written to it.
+   * Does the work of `endRevision` ahead, for a long revision. Nothing more may be written to it.
    * @yields between batches of versions
    */
   *prepare(): Work<void> {
@@ -99,22 +106,38 @@ export class Watches {
     }
   }
 
-  /** Wakes the watches that the revision just completed affects. */
-  notify(): void {
+  /** Completes the open revision, and wakes the watches that it affects. */
+  endRevision(): void {
+    const versions = this.#versions;
     const prepared = this.#affected;
     this.#affected = undefined;
-    if (this.#watches.size === 0) return;
-    const { revision } = this.#versions;
+    if (this.#watches.size === 0 || !versions.hasChanges) return void versions.endRevision();
     const affected = prepared ?? new Set<Watch>();
     if (prepared === undefined) {
-      for (const version of this.#versions.since(revision)) this.#match(version, affected);
+      for (const version of versions.uncommitted()) this.#match(version, affected);
     }
+    const { writtenFrom } = versions;
+    versions.endRevision();
+    const { revision } = versions;
     const woken = [...affected].filter(({ isIdle, position }) => isIdle && position <= revision);
     for (const watch of woken) {
       watch.isIdle = false;
-      watch.position = revision;
+      watch.position = Math.max(watch.position, Math.min(writtenFrom, this.#settled(watch) + 1));
     }
     for (const { wake } of woken) wake();
+  }
+
+  /** Call when `holdOf` may have risen. */
+  wakeHeld(): void {
+    const held = [...this.#held];
+    this.#held.clear();
+    for (const { wake } of held) wake();
+  }
+
+  /** The revision up to which the watch's events are final. */
+  #settled({ range }: Watch): number {
+    const { revision } = this.#versions;
+    return Math.min(revision, (this.holdOf(range) ?? revision + 1) - 1);
   }
 
   #match(version: Version, affected: Set<Watch>): void {
@@ -126,7 +149,7 @@ export class Watches {
   /** Switches to a newer history without skipping any watch's events. */
   follow(versions: Versions): void {
     for (const watch of this.#watches) {
-      if (watch.isIdle) watch.position = Math.max(watch.position, this.#versions.revision + 1);
+      if (watch.isIdle) watch.position = Math.max(watch.position, this.#settled(watch) + 1);
       watch.isIdle = false;
     }
     this.#versions = versions;
@@ -146,14 +169,20 @@ export class Watches {
     // A client that starts inside a gap has seen writes that are gone. Earlier starts skip the gap.
     const resumed = gapEnd(this.#versions.gaps, Number(watch.request.startRevision));
     if (resumed !== undefined) return { kind: "compacted", compactRevision: resumed };
-    const batch = this.#read(watch, bytesMax);
+    const settled = this.#settled(watch);
+    if (settled < revision) this.#held.add(watch);
+    if (watch.position > settled) return undefined;
+    const batch = this.#read(watch, { bytesMax, settled });
     watch.position = batch.revision + 1;
     watch.isIdle = batch.events.length === 0 && batch.revision === revision;
     return watch.isIdle ? undefined : batch;
   }
 
   /** Events from the position on, up to the end of a revision. */
-  #read(watch: Watch, bytesMax: number): WatchBatch & { readonly kind: "events" } {
+  #read(
+    watch: Watch,
+    { bytesMax, settled }: { readonly bytesMax: number; readonly settled: number },
+  ): WatchBatch & { readonly kind: "events" } {
     const events: etcd.Event[] = [];
     let bytes = 0;
     let seen = 0;
@@ -162,7 +191,7 @@ export class Watches {
     const missesMax = cache.misses + missesPerTakeMax;
     for (const version of this.#changesSince(watch)) {
       // A long deletion may still be writing the next revision.
-      if (version.main > this.#versions.revision) break;
+      if (version.main > settled) break;
       const isFull = bytes >= bytesMax || seen >= versionsPerTakeMax || cache.misses >= missesMax;
       if (isFull && seen > 0 && version.main > last) {
         return { kind: "events", events, revision: version.main - 1 };
@@ -173,7 +202,7 @@ export class Watches {
       events.push(this.#eventOf(watch, version));
       bytes += version.bytes;
     }
-    return { kind: "events", events, revision: this.#versions.revision };
+    return { kind: "events", events, revision: settled };
   }
 
   /** The changes of the watched key, or of all keys for a range watch. */

@@ -5,6 +5,7 @@ import { bytesFromLatin1, createPrng, finish, latin1FromBytes } from "@pyralog/c
 import {
   decodeState,
   endless,
+  hashVersions,
   keyspaceKeys,
   kindOfEntry,
   PageCache,
@@ -41,9 +42,10 @@ class Pair {
   readonly engine = new Map<string, Uint8Array>();
   versions: Versions;
   writes: Write[] = [];
-  #savedWrites = 0;
+  hasLate = false;
+  #savedWrites: Write[] = [];
   #saving:
-    | { readonly changes: UnsavedIndex; readonly state: TableWrite; count: number }
+    | { readonly changes: UnsavedIndex; readonly state: TableWrite; writes: Write[] }
     | undefined;
 
   constructor(seed: number) {
@@ -65,7 +67,7 @@ class Pair {
       versions.load([bytesFromLatin1(name), this.engine.get(name) ?? assert.fail()], () => {});
     }
     this.#saving = undefined;
-    this.writes = this.writes.slice(0, this.#savedWrites);
+    this.writes = [...this.#savedWrites];
     return (this.versions = versions);
   }
 
@@ -88,7 +90,7 @@ class Pair {
       versions.put(key, { key: name, value: text, lease: 0n });
     } else if (history !== undefined && history.count > 0) versions.delete(history);
     else return;
-    this.writes.push({ key, main: versions.revision + 1, value });
+    this.writes.push({ key, main: versions.present.main, value });
   }
 
   revise(): void {
@@ -100,6 +102,54 @@ class Pair {
       if (prng.chance(1, 40)) this.writeAhead();
     }
     versions.endRevision();
+  }
+
+  /** As a transaction over shards or a move writes: at past revisions, which may be in use. */
+  reviseLate(): void {
+    const { prng, versions } = this;
+    const newestOf = (key: string) => this.writes.findLast((one) => one.key === key)?.main ?? 1;
+    const isMove = prng.chance(1, 2);
+    const common = Math.max(2, versions.revision - prng.below(20));
+    if (common > versions.revision) return;
+    if (!isMove) versions.writeAt({ main: common, sub: prng.below(3) });
+    for (let left = prng.chance(1, 4) ? prng.below(150) : 2; left > 0; left--) {
+      const [key, value] = [this.aKey(), `${this.writes.length}`.padEnd(prng.below(300), ".")];
+      const main = isMove ? newestOf(key) + prng.below(30) : common;
+      if (main < Math.max(2, newestOf(key)) || main > versions.revision) continue;
+      if (isMove) this.insert({ key, main, value });
+      else this.write(key, prng.chance(1, 4) ? undefined : value);
+    }
+    versions.endRevision();
+  }
+
+  insert({ key, main, value }: Write & { value: string }): void {
+    const { prng, versions } = this;
+    const { count = 0, created = 0 } = versions.history(key) ?? {};
+    const record = { key: spanOf(bytesFromLatin1(key)), value: spanOf(bytesFromLatin1(value)) };
+    const fields = { version: count + 1, createRevision: count === 0 ? main : created, lease: 0n };
+    versions.insert(key, { main, sub: prng.below(2), ...record, ...fields });
+    this.writes.push({ key, main, value });
+    if (prng.chance(1, 40)) this.writeAhead();
+  }
+
+  stepLate(choice: number): void {
+    if (choice < 20) this.reviseLate();
+    else if (choice < 22) this.purge(this.aRange());
+    else this.rebuild();
+  }
+
+  purge(range: KeyRange): void {
+    const to = finish(this.versions.purge(range, { max: 1 + this.prng.below(100) })) ?? range.to;
+    this.versions.endRevision();
+    this.writes = this.writes.filter(({ key }) => key < range.from || key >= to);
+  }
+
+  /** As a restore does, from the blocks alone. */
+  rebuild(): void {
+    const before = finish(hashVersions(this.versions, 0n));
+    this.flush();
+    for (const name of this.engine.keys()) if (name.startsWith("x")) this.engine.delete(name);
+    assert.deepEqual(finish(hashVersions(this.open(), 0n)), before);
   }
 
   deleteRange(range: KeyRange): void {
@@ -126,14 +176,14 @@ class Pair {
         compactRevision,
         cleanedRevision,
       });
-      this.#saving = { changes: storage.takeWrites(isWhole), state, count: this.writes.length };
+      this.#saving = { changes: storage.takeWrites(isWhole), state, writes: [...this.writes] };
       return;
     }
     this.#store(saving.changes.ahead);
     if (!isWhole && this.prng.chance(1, 10)) return void this.open();
     this.#store([saving.state, ...saving.changes.writes]);
     saving.changes.saved();
-    [this.#saving, this.#savedWrites] = [undefined, saving.count];
+    [this.#saving, this.#savedWrites] = [undefined, saving.writes];
   }
 
   flush(): void {
@@ -174,9 +224,21 @@ class Pair {
     assert.equal(versions.count(range), this.expectedAt(range, versions.revision).length);
     const key = this.aKey();
     const later = this.writes.filter(({ main }) => main >= revision);
+    // Late versions may share a revision with others, and come before or after them.
+    const order = (one: { key: string; main: number }, other: { key: string; main: number }) =>
+      one.main - other.main ||
+      (this.hasLate && one.key !== other.key ? byName(one.key, other.key) : 0);
+    const since = Array.from(versions.since(revision), ({ history, main, isDeletion }) => ({
+      key: history.key,
+      main,
+      isDeletion,
+    }));
+    assert.ok(since.every(({ main }, at) => main >= (since[at - 1]?.main ?? 0)));
     assert.deepEqual(
-      Array.from(versions.since(revision), (one) => [one.history.key, one.main, one.isDeletion]),
-      later.map((one) => [one.key, one.main, one.value === undefined]),
+      since.toSorted(order),
+      later
+        .map((one) => ({ key: one.key, main: one.main, isDeletion: one.value === undefined }))
+        .toSorted(order),
     );
     assert.deepEqual(
       Array.from(versions.history(key)?.since(revision) ?? [], ({ main }) => main),
@@ -192,7 +254,8 @@ class Pair {
   step(): void {
     const { prng, versions } = this;
     const choice = prng.below(100);
-    if (choice < 55) this.revise();
+    if (this.hasLate && choice < 23) this.stepLate(choice);
+    else if (choice < 55) this.revise();
     else if (choice < 75) this.save();
     else if (choice < 85) versions.clean(prng.below(200) + 1);
     else if (choice < 88) versions.compact(this.aRevision());
@@ -215,25 +278,26 @@ class Pair {
 }
 
 describe("the index on disk", () => {
-  it("answers like a list of writes, through checkpoints, evictions, compactions and crashes", () => {
-    const property = fc.property(fc.nat(), (seed) => {
-      const pair = new Pair(seed);
-      for (let step = 0; step < 400; step++) pair.step();
-      pair.deleteRange(everything);
-      pair.versions.skipTo(pair.versions.revision + 1);
-      pair.versions.compact(pair.versions.revision);
-      while (pair.versions.clean(1000));
-      pair.flush();
-      const kinds = [...pair.engine.keys()].map((name) => kindOfEntry(bytesFromLatin1(name)));
-      assert.deepEqual(
-        kinds.map(String).toSorted(byName),
-        ["index", "state"],
-        "no page or block is left over",
-      );
-      assert.equal(pair.versions.bytes, 0);
+  for (const hasLate of [false, true])
+    it(`answers like a list of writes${hasLate ? ", late ones and purges too" : ""}, through checkpoints, compactions and crashes`, () => {
+      const property = fc.property(fc.nat(), (seed) => {
+        const pair = Object.assign(new Pair(seed), { hasLate });
+        for (let step = 0; step < 400; step++) pair.step();
+        pair.deleteRange(everything);
+        pair.versions.skipTo(pair.versions.revision + 1);
+        pair.versions.compact(pair.versions.revision);
+        while (pair.versions.clean(1000));
+        pair.flush();
+        const kinds = [...pair.engine.keys()].map((name) => kindOfEntry(bytesFromLatin1(name)));
+        assert.deepEqual(
+          kinds.map(String).toSorted(byName),
+          ["index", "state"],
+          "no page or block is left over",
+        );
+        assert.equal(pair.versions.bytes, 0);
+      });
+      fc.assert(property, { numRuns: hasLate ? 5 : 8 });
     });
-    fc.assert(property, { numRuns: 8 });
-  });
 
   it("updates keys loaded in order without splits, and keeps uncached results intact", () => {
     const pair = new Pair(1);

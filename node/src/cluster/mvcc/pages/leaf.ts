@@ -19,7 +19,7 @@ export interface Keyed {
   readonly entry: Entry;
 }
 
-const flags = { live: 1, deletion: 2, creation: 4, createdHere: 8 } as const;
+const flags = { live: 1, deletion: 2, creation: 4, createdHere: 8, late: 16 } as const;
 /** An entry's length after its key fits one byte. */
 const fieldsBytesMax = 1 + 7 * varintBytesMax;
 /** The page, its array and buffer, and its place in the map. */
@@ -109,7 +109,7 @@ export class Leaf extends Page {
     return {
       main,
       sub: cursor.number(),
-      blockMain: main - cursor.number(),
+      blockMain: (set & flags.late) === 0 ? main - cursor.number() : main + cursor.number(),
       blockSub: cursor.number(),
       bytes: cursor.number(),
       count: cursor.number(),
@@ -285,11 +285,12 @@ function encodeFields(entry: Entry): void {
     (entry.isLive ? flags.live : 0) |
       (entry.isDeletion ? flags.deletion : 0) |
       (entry.isCreation ? flags.creation : 0) |
-      (created === main ? flags.createdHere : 0),
+      (created === main ? flags.createdHere : 0) |
+      (entry.blockMain > main ? flags.late : 0),
   );
   fields.putNumber(main);
   fields.putNumber(entry.sub);
-  fields.putNumber(main - entry.blockMain);
+  fields.putNumber(Math.abs(main - entry.blockMain));
   fields.putNumber(entry.blockSub);
   fields.putNumber(entry.bytes);
   fields.putNumber(entry.count);

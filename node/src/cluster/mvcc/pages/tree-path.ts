@@ -69,6 +69,11 @@ export class TreePath {
     this.#key = undefined;
   }
 
+  /** Call when a change of the leaf alters the past. */
+  forgetCounts(): void {
+    for (const branch of this.#branches) branch.pastCounts = undefined;
+  }
+
   /** Call before changing the leaf, with the live and other entries that the change adds. */
   change({ live, dead: added, changed }: Summary): void {
     const store = this.#store;

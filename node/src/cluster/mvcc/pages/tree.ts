@@ -121,10 +121,21 @@ export class Tree {
     const retires = leaf.isLiveKey(at, key);
     const live = (entry.isLive ? 1 : 0) - (retires ? 1 : 0);
     path.change({ live, dead: 1 - live, changed: isUpdate ? 0 : entry.main });
+    if (entry.blockMain > entry.main) path.forgetCounts();
     if (retires) leaf.retire(at);
     leaf.insert(at, { key, entry });
     if (isUpdate) this.#hints.remember(key, path);
     path.grown();
+  }
+
+  /** Adds an entry that is not live at its place. `newest` is not to be used for its key. */
+  insert(key: string, entry: Entry): void {
+    const path = this.#path;
+    path.seek(key, entry);
+    path.change({ live: 0, dead: 1, changed: 0 });
+    path.leaf.insert(path.at, { key, entry });
+    path.grown();
+    this.changes++;
   }
 
   /** Overwrites the entry at the same place, which must be as live as the new one. */
@@ -141,6 +152,7 @@ export class Tree {
     const path = this.#find(key, place);
     const live = path.leaf.isLive(path.at) ? -1 : 0;
     path.change({ live, dead: -1 - live, changed: 0 });
+    path.forgetCounts();
     path.leaf.remove(path.at);
     path.shrunk();
     this.changes++;
