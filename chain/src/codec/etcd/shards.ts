@@ -20,6 +20,8 @@ export const shardWire = message("pyralog.cluster.v1.Shard", {
   name: string(2),
   /** The client URLs of its members. */
   endpoints: strings(3),
+  /** In a unified map: the remainder, modulo 512, of every revision that the shard issues. */
+  slot: uint32(4),
 });
 export type Shard = MessageValue<typeof shardWire>;
 
@@ -35,7 +37,7 @@ const shardMoveWire = message("pyralog.cluster.v1.ShardMove", {
 });
 export type ShardMove = MessageValue<typeof shardMoveWire>;
 
-/** A key belongs to the shard of its longest assigned prefix, and otherwise to the root. */
+/** A key belongs to the shard of its range, else of its longest assigned prefix, else the root. */
 export const shardMapWire = message("pyralog.cluster.v1.ShardMap", {
   /** Zero in a cluster that was never sharded. */
   version: safeUint64(1),
@@ -49,6 +51,17 @@ export const shardMapWire = message("pyralog.cluster.v1.ShardMap", {
   move: optional(4, shardMoveWire),
   /** Why the last move was cancelled, if it was. */
   failure: string(5),
+  /** Whether the shards share one revision space. Needs feature level 2 on all, and is final. */
+  isUnified: bool(6),
+  /** Every shard that has this map issues only higher revisions. */
+  revisionFloor: safeUint64(7),
+  /** The slot that was given out last. */
+  slotLast: uint32(8),
+  /** Disjoint and sorted. `end` is exclusive, and empty for no bound. Only in a unified map. */
+  ranges: repeated(
+    9,
+    message("pyralog.cluster.v1.ShardRange", { key: bytes(1), end: bytes(2), shard: string(3) }),
+  ),
 });
 export type ShardMap = MessageValue<typeof shardMapWire>;
 

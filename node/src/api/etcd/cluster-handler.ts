@@ -131,8 +131,9 @@ export class ClusterHandler {
   /** A response header, with the current revision unless another is given. */
   header(revision?: number): etcd.ResponseHeader {
     const { clusterId, memberId, raftTerm } = this.backend.header();
-    const { machine } = this.backend;
-    return { clusterId, memberId, revision: BigInt(revision ?? machine.revision), raftTerm };
+    const shown =
+      revision ?? Math.max(this.backend.machine.revision, this.replicator?.revisionFloor ?? 0);
+    return { clusterId, memberId, revision: BigInt(shown), raftTerm };
   }
 }
 

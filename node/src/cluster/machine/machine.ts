@@ -10,7 +10,7 @@ import {
   Alarms,
   checkPut,
   checkRevision,
-  ClusterError,
+  type ClusterError,
   createRead,
   decodeState,
   DeferredAnswer,
@@ -44,12 +44,13 @@ import {
 } from "#cluster/mvcc";
 import { Auth } from "#cluster/auth";
 import { Replicas } from "#cluster/replicas";
+import { ShardMachine } from "#cluster/shards";
 import { BulkWrites } from "./bulk-writes.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
 import { Features } from "./features.ts";
 import { LeaseRequests } from "./lease-requests.ts";
 import { MachineStorage } from "./machine-storage.ts";
-import { answerOthers } from "./other-requests.ts";
+import { answerAuth, answerOthers, compact } from "./other-requests.ts";
 import { ReservedIds } from "./reserved-ids.ts";
 import { ExternalWrites } from "./external-writes.ts";
 
@@ -90,6 +91,7 @@ export class KeyValueMachine {
   readonly auth: Auth;
   readonly across: CrossClusterState;
   readonly replicas: Replicas;
+  readonly shards: ShardMachine;
   readonly reads: SnapshotReads;
   readonly storage: MachineStorage;
   readonly #bulk: BulkWrites;
@@ -147,6 +149,7 @@ export class KeyValueMachine {
       wakeWatches: () => this.#watches.wakeAll(),
     };
     this.replicas = new Replicas(host, storage);
+    this.shards = new ShardMachine({ ...host, replicas: this.replicas }, () => this.#watches);
     const stores = [this.replicas.log.store.storage, this.#versions.storage];
     const needsAllVersions = (): boolean => !this.#map.isComplete;
     this.storage = new MachineStorage({ cache, stores, needsAllVersions });
@@ -187,6 +190,7 @@ export class KeyValueMachine {
     this.auth.loaded();
     this.across.loaded();
     this.replicas.loaded();
+    this.shards.loaded();
     this.#map.complete();
   }
 
@@ -196,6 +200,7 @@ export class KeyValueMachine {
     before.reads.close();
     this.#watches = before.#watches;
     this.#watches.follow(this.#versions);
+    this.shards.holdWatches();
   }
 
   /** Applies a committed entry synchronously. Refusals are the same on every member. */
@@ -337,26 +342,21 @@ export class KeyValueMachine {
     const { deleteRange, txn, leaseRevoke, bulkBatch, replicaCommand } = request;
     if (request.featureLevel > 0) return this.features.raise(request.featureLevel);
     if (replicaCommand.length > 0) return yield* this.replicas.apply(replicaCommand);
+    if (request.shardEntry !== undefined) return yield* this.shards.apply(request);
     if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
     if (txn !== undefined) return yield* this.#transact(txn);
     if (leaseRevoke !== undefined) return yield* this.#leasing.revoke(leaseRevoke.id, request);
     if (bulkBatch !== undefined) return yield* this.#bulk.apply(bulkBatch);
+    return this.#answerAtOnce(request);
+  }
+
+  #answerAtOnce(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> {
     return (
       this.#answerKeys(request) ??
       this.#leasing.answer(request, this.#appliedIndex) ??
       answerOthers(this, request) ??
-      this.#answerAuth(request)
+      answerAuth(this.auth, request)
     );
-  }
-
-  /** Handles the remaining entries: user and role requests, and empty entries. */
-  #answerAuth(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> {
-    const isAuth = Object.entries(request).some(
-      ([name, part]) => name.startsWith("auth") && part !== undefined,
-    );
-    if (!isAuth) return ok({ kind: "nothing" });
-    const answer = this.auth.apply(request);
-    return answer.kind === "refused" ? answer : ok({ kind: "auth", response: answer.value });
   }
 
   #answerKeys(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
@@ -370,7 +370,7 @@ export class KeyValueMachine {
       if (error !== undefined) return refused(error);
       return ok({ kind: "put", response: putKey(this.#keyspace, put) });
     }
-    return compaction === undefined ? undefined : this.#compact(compaction);
+    return compaction === undefined ? undefined : compact(this.#versions, compaction);
   }
 
   *#delete(request: etcd.DeleteRangeRequest): Work<Answer> {
@@ -383,14 +383,5 @@ export class KeyValueMachine {
     if (reply.kind === "refused") return reply;
     const encode = this.reads.deferred(reply.value);
     return ok(new DeferredAnswer({ kind: "txn", wire: etcd.txnResponseWire, encode }));
-  }
-
-  #compact({ revision }: etcd.CompactionRequest): Result<Answer, ClusterError> {
-    if (revision <= BigInt(this.compactRevision)) {
-      return refused(new ClusterError("REVISION_COMPACTED"));
-    }
-    if (revision > BigInt(this.revision)) return refused(new ClusterError("REVISION_FUTURE"));
-    this.#versions.compact(Number(revision));
-    return ok({ kind: "compaction", response: { header: undefined } });
   }
 }

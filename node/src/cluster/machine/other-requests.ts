@@ -1,7 +1,8 @@
-/** Applies the requests that concern neither clients' keys, nor leases, nor users. */
+/** Applies the requests that concern neither clients' keys nor leases. */
 import { ok, refused, type Result } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import type { Alarms, Answer, ClusterError } from "#cluster/mvcc";
+import type { Auth } from "#cluster/auth";
+import { ClusterError, type Alarms, type Answer, type Versions } from "#cluster/mvcc";
 import type { ClusterIdentity } from "./cluster-identity.ts";
 import type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 import type { ExternalWrites } from "./external-writes.ts";
@@ -42,4 +43,29 @@ export function answerOthers(
   }
   if (outsideWrites === undefined) return undefined;
   return ok({ kind: "outsideWrites", isNew: parts.outside.apply(outsideWrites) });
+}
+
+/** Handles the remaining entries: user and role requests, and empty entries. */
+export function answerAuth(
+  auth: Auth,
+  request: etcd.InternalRaftRequest,
+): Result<Answer, ClusterError> {
+  const isAuth = Object.entries(request).some(
+    ([name, part]) => name.startsWith("auth") && part !== undefined,
+  );
+  if (!isAuth) return ok({ kind: "nothing" });
+  const answer = auth.apply(request);
+  return answer.kind === "refused" ? answer : ok({ kind: "auth", response: answer.value });
+}
+
+export function compact(
+  versions: Versions,
+  { revision }: etcd.CompactionRequest,
+): Result<Answer, ClusterError> {
+  if (revision <= BigInt(versions.compactRevision)) {
+    return refused(new ClusterError("REVISION_COMPACTED"));
+  }
+  if (revision > BigInt(versions.revision)) return refused(new ClusterError("REVISION_FUTURE"));
+  versions.compact(Number(revision));
+  return ok({ kind: "compaction", response: { header: undefined } });
 }

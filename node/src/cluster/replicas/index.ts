@@ -2,6 +2,7 @@
  * The replicated state of shared prefixes: their peers and homes, their keys' CRDT states, and the
  * change log that peers follow. Pure; `federation/replication` talks to the peers.
  */
+export { assignedRanges, assignedTo, withAssigned } from "./assignments.ts";
 export type { LoggedChange, RangeSummary, ChangeLog } from "./change-log.ts";
 export {
   batchWire,
@@ -20,6 +21,7 @@ export {
   type ShardCommand,
   type Transaction,
 } from "./commands.ts";
+export type { Host } from "./host.ts";
 export { replicaLimits } from "./limits.ts";
 export {
   boundsOf,
@@ -42,6 +44,6 @@ export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from ".
 export { hasSpareCopy } from "./promotion.ts";
 export { lacksRevisions, recordsRevisions } from "./revisions.ts";
 export type { Route } from "./routes.ts";
-export { assignedTo, describeShard, isReservedForRoot, type Shards } from "./shards.ts";
+export { describeShard, isReservedForRoot, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";

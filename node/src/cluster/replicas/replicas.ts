@@ -32,9 +32,8 @@ import { forget } from "./rejoin.ts";
 import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
 import { recordMore } from "./revisions.ts";
 import { Routes } from "./routes.ts";
-import { applyShardCommand, awaitShardsAfterRestore, shardStateName } from "./shard-commands.ts";
+import { applyShardCommand, awaitShardsAfterRestore, loadShardState } from "./shard-commands.ts";
 import { measureShard } from "./shard-load.ts";
-import { shardStateWire } from "./shards.ts";
 import { Sweeps } from "./sweeps.ts";
 import { tidy } from "./tidy.ts";
 
@@ -108,7 +107,7 @@ export class Replicas {
     for (const [, encoded] of store.scan(folder)) {
       this.routes.add(createReplica(replicaWire.decode(encoded)));
     }
-    this.routes.shards.state = shardStateWire.decode(store.get(shardStateName) ?? emptyBytes);
+    loadShardState(this.#context);
     this.#isRestored = store.get(restoredName) !== undefined;
     this.#context.sweeps.loaded();
     this.log.loaded();
@@ -135,6 +134,8 @@ export class Replicas {
   /** Call before each entry. Only an entry with an id can write keys or seed an actor id. */
   begin(entry: etcd.InternalRaftRequest): void {
     this.#context.entry = entry;
+    const { versions } = this.#context.keyspace;
+    if (entry.revisionFloor > versions.revision) versions.skipTo(entry.revisionFloor);
     if (!this.#isRestored || entry.id === 0n) return;
     for (const replica of this.#kept) renewActor(this.#context, replica);
     awaitShardsAfterRestore(this.#context);

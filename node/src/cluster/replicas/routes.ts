@@ -113,7 +113,7 @@ export class Routes {
     if (route.kind === "refused") return route.error;
     if (route.value.kind === "forward") {
       const { id, name } = route.value.home;
-      const home = describeShard(this.shards.get(id) ?? { id, name, endpoints: [] });
+      const home = describeShard(this.shards.get(id) ?? { name, endpoints: [] });
       return new ClusterError("REPLICA_NOT_HOME", `send this request to ${home}`);
     }
     const refusal = this.#checkShard(request, access);

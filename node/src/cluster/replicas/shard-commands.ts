@@ -8,13 +8,14 @@ import { ClusterError, deleteKey, endless, featureLevel, type KeyRange } from "#
 import { configureWire, type Configure, type ShardCommand } from "./commands.ts";
 import { configure, remove } from "./configure.ts";
 import { eachKey, type Context } from "./context.ts";
+import { replicaLimits } from "./limits.ts";
 import { dropCopy, force, settle } from "./promotion.ts";
 import { rangeOfPrefix, type Replica } from "./replica.ts";
 import { Shards, shardStateWire, type ShardState } from "./shards.ts";
 
 type Refusal = ClusterError | undefined;
 
-export const shardStateName = "shards/state";
+const shardStateName = "shards/state";
 /** Only the cluster's own quota limits a move. */
 const quotaBytes = 2 ** 50;
 
@@ -112,7 +113,11 @@ function* adoptMap(
   // The source decides a cancellation: once it has released the prefix, the move must go on.
   if (moving !== undefined && (isNew || (isCancelledAt(next) && moving.isServing)))
     yield* endMove(context, moving);
-  save(context, { ...next, missing, ...(isNew ? { failure: "" } : {}) });
+  context.endRevision();
+  const ownUntil = ownUntilWith(context, next.map);
+  save(context, { ...next, missing, ownUntil, ...(isNew ? { failure: "" } : {}) });
+  const { versions } = context.keyspace;
+  if (next.map.revisionFloor > versions.revision) versions.skipTo(next.map.revisionFloor);
   // The prefix of a lost shard may come back without a move.
   yield* context.sweeps.finish(
     (range, isKeys) =>
@@ -122,6 +127,13 @@ function* adoptMap(
   );
   if (isNew && move?.failure === "") yield* beginMove(context, move);
   context.wakeWatches();
+}
+
+/** While the root had all keys, its revisions were the cluster's. */
+function ownUntilWith({ routes: { shards }, keyspace }: Context, next: etcd.ShardMap): number {
+  const { map, ownUntil } = shards.state;
+  const isSwitch = next.isUnified && !map.isUnified && map.assignments.length > 0;
+  return isSwitch ? keyspace.versions.revision : ownUntil;
 }
 
 /**
@@ -211,8 +223,15 @@ function* endMove(context: Context, replica: Replica): Work<void> {
   save(context, { moving: emptyBytes, floors: isUnmoved ? floors : [...others, ...arrived] });
 }
 
-function save({ routes: { shards }, store }: Context, change: Partial<ShardState>): void {
-  const encoded = shardStateWire.encode({ ...shards.state, ...change }).slice();
-  store.set(shardStateName, encoded);
-  shards.state = shardStateWire.decode(encoded);
+function save(context: Context, change: Partial<ShardState>): void {
+  const encoded = shardStateWire.encode({ ...context.routes.shards.state, ...change }).slice();
+  context.store.set(shardStateName, encoded);
+  loadShardState(context);
+}
+
+export function loadShardState({ routes: { shards }, store, keyspace }: Context): void {
+  shards.state = shardStateWire.decode(store.get(shardStateName) ?? emptyBytes);
+  const slot = shards.isUnified ? shards.self?.slot : undefined;
+  const stride = replicaLimits.shardsMax;
+  keyspace.versions.numbering = slot === undefined ? undefined : { stride, slot };
 }

@@ -16,6 +16,7 @@ import {
 } from "@pyralog/chain/codec";
 import { storagePrefix } from "@pyralog/chain/modules";
 import { ClusterError, endless, isReadOnly, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { segmentsOf, type Segment } from "./assignments.ts";
 import { describePrefix, rangeOfPrefix, type Replica } from "./replica.ts";
 import { operationsOf, type Request } from "./requests.ts";
 
@@ -40,19 +41,14 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
     8,
     message("pyralog.cluster.MissingKeys", { prefix: string(1), from: string(2), to: string(3) }),
   ),
+  /** Revisions below this one were issued before unification, and mean nothing on other shards. */
+  ownUntil: safeUint64(9),
 });
 export type ShardState = MessageValue<typeof shardStateWire>;
 
 export interface ShardPiece {
   readonly range: KeyRange;
   readonly shard: etcd.Shard;
-}
-
-/** The keys from `from` up to the next segment belong to `shard`, under the assigned `prefix`. */
-interface Segment {
-  readonly from: string;
-  readonly prefix: string;
-  readonly shard: string;
 }
 
 const userChanges = [
@@ -90,13 +86,22 @@ export class Shards {
     const { map, moving } = state;
     this.#state = state;
     this.#byId = new Map(map.shards.map((shard) => [shard.id, shard]));
-    const owners = new Map(map.assignments.map((one) => [latin1FromBytes(one.prefix), one.shard]));
-    if (moving.length > 0) owners.set(latin1FromBytes(moving), inMotion);
-    this.#segments = segmentsOf(owners.set("", map.shards[0]?.id ?? ""));
+    const range = moving.length > 0 ? rangeOfPrefix(latin1FromBytes(moving)) : undefined;
+    this.#segments = segmentsOf(map, range && { ...range, shard: inMotion });
   }
 
   get isSharded(): boolean {
     return this.#state.self !== "";
+  }
+
+  /** Whether the shards share one revision space and one key space. */
+  get isUnified(): boolean {
+    return this.#state.map.isUnified;
+  }
+
+  /** This shard; undefined if it is not in the map. */
+  get self(): etcd.Shard | undefined {
+    return this.#byId.get(this.#state.self);
   }
 
   get isRoot(): boolean {
@@ -128,8 +133,15 @@ export class Shards {
     }
   }
 
+  /** Whether this shard serves every key of the range. */
+  owns(range: KeyRange): boolean {
+    return this.piecesOf(range).every(({ shard }) => shard.id === this.#state.self);
+  }
+
   /** The longest assigned or moving prefix of the key; empty if it has none. */
   prefixOf(key: string): string {
+    const moving = latin1FromBytes(this.#state.moving);
+    if (moving !== "" && key.startsWith(moving)) return moving;
     return this.#segments[this.#indexOf(key)]?.prefix ?? "";
   }
 
@@ -142,7 +154,8 @@ export class Shards {
     const [owner] = owners;
     if (owners.size > 1) {
       const names = [...owners].map(({ name }) => name).join(", ");
-      return refused(new ClusterError("SHARDS_SPANNED", `${names}; send one request to each`));
+      const remedy = `send one request to each${this.isUnified ? "" : ", or upgrade all shards"}`;
+      return refused(new ClusterError("SHARDS_SPANNED", `${names}; ${remedy}`));
     }
     if (owner === undefined || owner.id === this.#state.self) return ok(undefined);
     return this.#byId.has(this.#state.self)
@@ -239,29 +252,12 @@ export class Shards {
   }
 }
 
-/** `owners` must include the empty prefix. */
-function segmentsOf(owners: ReadonlyMap<string, string>): readonly Segment[] {
-  const prefixes = [...owners.keys()];
-  const ends = prefixes.map((prefix) => rangeOfPrefix(prefix).to).filter((to) => to !== endless);
-  return [...new Set([...prefixes, ...ends])].toSorted().map((from) => {
-    let prefix = from;
-    while (!owners.has(prefix)) prefix = prefix.slice(0, -1);
-    return { from, prefix, shard: owners.get(prefix) ?? "" };
-  });
-}
-
-/** The id of the shard that the map assigns a key to. */
-export function assignedTo({ shards, assignments }: etcd.ShardMap, key: string): string {
-  const found = assignments.findLast(({ prefix }) => key.startsWith(latin1FromBytes(prefix)));
-  return found?.shard ?? shards[0]?.id ?? "";
-}
-
 /** Storage deal keys must stay on the root shard, whose nodes answer audits from local data. */
 export function isReservedForRoot(prefix: string): boolean {
   return storagePrefix.startsWith(prefix) || prefix.startsWith(storagePrefix);
 }
 
-export function describeShard(shard: etcd.Shard | undefined): string {
+export function describeShard(shard: Pick<etcd.Shard, "name" | "endpoints"> | undefined): string {
   const { name = "", endpoints = [] } = shard ?? {};
   return endpoints.length === 0 ? name : `${name} (${endpoints.join(",")})`;
 }

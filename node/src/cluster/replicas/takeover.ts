@@ -116,7 +116,7 @@ function* rewriteMore(context: Context, batch: Batch): Work<boolean> {
       // A create revision that is no key's last has written nothing.
       keyspace.versions.skipTo(revision);
       if (batch.keys <= 0 || batch.bytes <= 0) return false;
-      [open, revision] = [old, revision + 1];
+      [open, revision] = [old, keyspace.versions.next];
     }
     const key = name.slice(sorted.length + revisionLength);
     map.delete(name);

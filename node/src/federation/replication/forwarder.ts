@@ -15,7 +15,7 @@ import type { Calls } from "./calls.ts";
 import { linkLimits } from "./limits.ts";
 import { LocalRevisions, viewsOf } from "./local-revisions.ts";
 import type { Call } from "./messages.ts";
-import { errorFrom, hasCode, type Parts } from "./parts.ts";
+import { errorFrom, hasCode, transient, type Parts } from "./parts.ts";
 
 export interface Forwarding {
   readonly request: Partial<etcd.InternalRaftRequest>;
@@ -29,16 +29,6 @@ interface Session {
   /** Sequences that may still be retried, lowest first. */
   readonly open: Set<number>;
 }
-
-/** Failures of the home's member, not of the request: a write may or may not have been applied. */
-const transient = [
-  "NO_LEADER",
-  "LEADER_CHANGED",
-  "STOPPED",
-  "STATE_REPLACED",
-  "TIMEOUT",
-  "TIMEOUT_LEADER_FAILED",
-];
 
 export class Forwarder {
   readonly #parts: Parts;
@@ -64,9 +54,13 @@ export class Forwarder {
     session.open.add(sequence);
     const [floor = sequence] = session.open;
     const write = { session: session.id, sequence, floor, put, deleteRange, txn, views };
-    const result = await this.#ask(forwarding, { write }).finally(() => {
+    const { clock, replicas } = this.#parts;
+    const isShard = replicas.routes.shards.get(route.home.id) !== undefined;
+    const revisionFloor = isShard ? clock.floor : 0;
+    const result = await this.#ask(forwarding, { write, revisionFloor }).finally(() => {
       session.open.delete(sequence);
     });
+    if (isShard) clock.observe(result.revision);
     if (route.isRemote) return outcomeOf(request, result);
     await this.#readable(result, forwarding.endMs);
     return outcomeOf(request, this.#localized(request, result));

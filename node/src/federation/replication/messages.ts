@@ -15,7 +15,7 @@ import {
 } from "@pyralog/chain/codec";
 import { dotWire } from "#cluster/crdt";
 import { batchWire, placementWire, writeWire } from "#cluster/replicas";
-import { shardCallWire } from "./shards/messages.ts";
+import { shardCallWire, topicCallWire } from "./shards/messages.ts";
 
 /** A cluster's view of a prefix. */
 export const aboutWire = message("pyralog.replication.About", {
@@ -66,6 +66,9 @@ export const callWire = message("pyralog.replication.Call", {
   shard: optional(8, shardCallWire),
   /** With `release`: the caller's feature level. */
   level: uint32(9),
+  /** With `write`, between unified shards: the write gets a higher revision. */
+  revisionFloor: safeUint64(10),
+  topic: optional(11, topicCallWire),
 });
 export type Call = MessageValue<typeof callWire>;
 

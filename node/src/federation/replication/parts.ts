@@ -13,6 +13,7 @@ import {
   type Timers,
 } from "#ports";
 import { linkLimits } from "./limits.ts";
+import { RevisionClock } from "./shards/revision-clock.ts";
 
 export interface ReplicatorParts {
   readonly member: Pick<
@@ -38,15 +39,27 @@ const stepsPerTurn = 128;
 /** Transient refusals caused by a cross-cluster transaction. */
 export const locked: readonly string[] = ["KEY_HELD", "CHAIN_BEHIND"];
 
+/** Failures of a member, not of the request: a write may or may not have been applied. */
+export const transient: readonly string[] = [
+  "NO_LEADER",
+  "LEADER_CHANGED",
+  "STOPPED",
+  "STATE_REPLACED",
+  "TIMEOUT",
+  "TIMEOUT_LEADER_FAILED",
+];
+
 export class Parts {
   readonly given: ReplicatorParts;
   readonly member: ReplicatorParts["member"];
+  readonly clock: RevisionClock;
   isClosed = false;
   readonly #waiting = new Map<string, (() => void)[]>();
 
   constructor(given: ReplicatorParts) {
     this.given = given;
     this.member = given.member;
+    this.clock = new RevisionClock(given.member);
   }
 
   get replicas(): Replicas {
@@ -115,7 +128,8 @@ export class Parts {
   /** @throws ClusterError */
   async command(command: Partial<Command>, header?: etcd.RequestHeader): Promise<Outcome> {
     const replicaCommand = commandWire.encode({ ...commandWire.empty(), ...command });
-    const answer = await this.member.propose({ replicaCommand, header, proposedAtMs: this.wallMs });
+    const stamps = { proposedAtMs: this.wallMs, revisionFloor: this.clock.entryFloor };
+    const answer = await this.member.propose({ replicaCommand, header, ...stamps });
     if (answer.kind === "refused") throw answer.error;
     return answer.value;
   }

@@ -63,6 +63,11 @@ export class Replicator {
     this.#tick();
   }
 
+  /** The highest revision that this node knows of; zero unless its shards are unified. */
+  get revisionFloor(): number {
+    return this.#parts.clock.floor;
+  }
+
   close(): void {
     this.#parts.isClosed = true;
     this.#cancelTick();
@@ -129,7 +134,12 @@ export class Replicator {
         if (error !== undefined) throw error;
         return this.#forwarder.write(forwarding);
       }
-      const answer = await member.propose({ ...request, proposedAtMs: this.#parts.wallMs });
+      const { wallMs: proposedAtMs, clock } = this.#parts;
+      const answer = await member.propose({
+        ...request,
+        proposedAtMs,
+        revisionFloor: clock.entryFloor,
+      });
       if (answer.kind === "ok") return answer.value;
       throw answer.error.code === "REPLICA_NOT_HOME"
         ? new ClusterError("REPLICA_MOVING")

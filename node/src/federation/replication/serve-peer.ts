@@ -110,13 +110,20 @@ async function answer(
   parts: Parts,
   { peer, call, sharding }: Asked & Pick<Served, "sharding">,
 ): Promise<Uint8Array> {
-  const { write, release, watch, describe } = call;
+  const { write, watch } = call;
   if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
+  if (call.topic !== undefined) return sharding.links.serve(peer, call.topic);
+  if (parts.replicas.routes.shards.get(peer) !== undefined) parts.clock.observe(call.revisionFloor);
   if (write !== undefined) return applyWrite(parts, { peer, write });
   if (watch !== undefined) return pollWatch(parts, { peer, watch });
   if (call.range !== undefined || call.txn !== undefined) return read(parts, { peer, call });
   await parts.member.readBarrier();
   if (call.shard !== undefined) return sharding.serve(peer, call.shard);
+  return describeOrRelease(parts, { peer, call });
+}
+
+async function describeOrRelease(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
+  const { release, describe } = call;
   const binding = new Binding(parts, { prefix: release?.prefix ?? describe, peer });
   if (release !== undefined) {
     // Refuse with an error code that the older release knows.

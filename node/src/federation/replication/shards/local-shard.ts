@@ -37,7 +37,8 @@ export class LocalShard {
   }
 
   /** The caller has passed a read barrier. @throws ClusterError */
-  async sync({ version, map, users, takeOver, acceptsLoss }: Sync): Promise<Report> {
+  async sync(sync: Sync): Promise<Report> {
+    const { version, map, users, takeOver, acceptsLoss, revisionFloor } = sync;
     const before = this.shards.state;
     const isNew =
       (map !== undefined && map.version > before.map.version) ||
@@ -46,8 +47,10 @@ export class LocalShard {
     await this.#endWaiting(version);
     await this.#takeOver(takeOver);
     if (acceptsLoss && before.missing.length > 0) await this.command({ acceptsLoss });
+    if (this.shards.isUnified) await this.#parts.clock.advance(revisionFloor);
     const { moving, state } = this.shards;
     return {
+      revision: this.#parts.member.machine.revision,
       version: state.map.version,
       usersDigest: state.usersDigest,
       endpoints: this.endpoints,

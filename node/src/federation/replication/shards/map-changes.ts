@@ -1,7 +1,7 @@
 /** How the root changes the shard map. Pure: each function returns the next version. */
 import { compareBytes, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { ClusterError } from "#cluster/mvcc";
+import { ClusterError, featureLevel } from "#cluster/mvcc";
 import { assignedTo, describePrefix, isReservedForRoot, replicaLimits } from "#cluster/replicas";
 import type { Report } from "./messages.ts";
 
@@ -46,7 +46,29 @@ export function withShard(
   }
   const { shardsMax } = replicaLimits;
   if (map.shards.length >= shardsMax) throw invalid(`a cluster has at most ${shardsMax} shards`);
-  return changed(map, { shards: [...map.shards, shard] });
+  if (!map.isUnified) return changed(map, { shards: [...map.shards, shard] });
+  // Slots are used in turn, so that a removed shard's is not used again soon.
+  let slot = map.slotLast;
+  const taken = new Set(map.shards.map((one) => one.slot));
+  do slot = (slot + 1) % shardsMax;
+  while (taken.has(slot));
+  return changed(map, { shards: [...map.shards, { ...shard, slot }], slotLast: slot });
+}
+
+/** Undefined until every shard reports this map and feature level 2, and no prefix moves. */
+export function unified(
+  map: ShardMap,
+  reports: readonly (Report | undefined)[],
+): ShardMap | undefined {
+  const isReady = (report: Report | undefined): report is Report =>
+    report?.version === map.version && report.level >= featureLevel.recovery;
+  if (map.version === 0 || map.move !== undefined || !reports.every(isReady)) return undefined;
+  return changed(map, {
+    isUnified: true,
+    shards: map.shards.map((shard, slot) => ({ ...shard, slot })),
+    slotLast: map.shards.length - 1,
+    revisionFloor: Math.max(...reports.map(({ revision }) => revision)),
+  });
 }
 
 /** @throws ClusterError */

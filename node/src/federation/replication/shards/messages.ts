@@ -13,7 +13,7 @@ import {
 import { copiedUsersWire } from "#cluster/replicas";
 
 /** Each part is sent only if the shard is not known to have it. */
-const syncWire = message("pyralog.replication.ShardSync", {
+export const syncWire = message("pyralog.replication.ShardSync", {
   version: safeUint64(1),
   map: optional(2, etcd.shardMapWire),
   users: optional(3, copiedUsersWire),
@@ -21,6 +21,8 @@ const syncWire = message("pyralog.replication.ShardSync", {
   takeOver: safeUint64(4),
   /** The receiver gives up the keys that it is missing. */
   acceptsLoss: bool(5),
+  /** In a unified cluster: the receiver advances to this revision, so that an idle one follows. */
+  revisionFloor: safeUint64(6),
 });
 export type Sync = MessageValue<typeof syncWire>;
 
@@ -39,8 +41,26 @@ export const reportWire = message("pyralog.replication.ShardReport", {
   level: uint32(9),
   /** Whether it owns a prefix whose keys it never received. */
   isMissingKeys: bool(10),
+  revision: safeUint64(11),
 });
 export type Report = MessageValue<typeof reportWire>;
+
+/** Between unified shards: a call to a topic's handler, or an entry for its part of the state. */
+export const topicCallWire = message("pyralog.replication.TopicCall", {
+  topic: string(1),
+  body: bytes(2),
+  /** Answered with an `Applied`. */
+  isEntry: bool(3),
+  revisionFloor: safeUint64(4),
+});
+export type TopicCall = MessageValue<typeof topicCallWire>;
+
+export const appliedWire = message("pyralog.replication.Applied", {
+  value: bytes(1),
+  /** The shard's revision after the entry. */
+  revision: safeUint64(2),
+});
+export type Applied = MessageValue<typeof appliedWire>;
 
 export const shardCallWire = message("pyralog.replication.ShardCall", {
   /** From the root; answered with a `ShardReport`. */

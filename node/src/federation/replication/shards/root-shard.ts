@@ -11,7 +11,7 @@ import type { Calls } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
 import type { Parts } from "../parts.ts";
 import type { LocalShard } from "./local-shard.ts";
-import { afterReports, changed } from "./map-changes.ts";
+import { afterReports, changed, unified } from "./map-changes.ts";
 import { reportWire, shardCallWire, type Report, type ShardCall, type Sync } from "./messages.ts";
 
 export interface ShardParts {
@@ -69,6 +69,7 @@ export class RootShard {
       users: contact.report?.usersDigest === users.digest ? undefined : users,
       takeOver: 0,
       acceptsLoss: false,
+      revisionFloor: parts.clock.floor,
       ...asked,
     };
     const report =
@@ -76,6 +77,7 @@ export class RootShard {
         ? await local.sync({ ...sync, map: undefined, users: undefined })
         : reportWire.decode(await callShard(calls, { shard, sync }));
     Object.assign(contact, { report, heardAtMs: parts.monotonicMs });
+    if (map.isUnified) parts.clock.observe(report.revision);
     if (report.newer !== undefined && report.newer.version > this.#map.version) {
       await local.command({ map: report.newer, isCopy: true });
     }
@@ -97,6 +99,16 @@ export class RootShard {
       if (!isBusy && isDue) parts.spawn(this.#contact(shard, contact));
     }
     this.#advance();
+  }
+
+  /** The unified map, if the shards' last reports allow it and it is not in force yet. */
+  #unified(): etcd.ShardMap | undefined {
+    const map = this.#map;
+    if (map.isUnified) return undefined;
+    return unified(
+      map,
+      map.shards.map(({ id }) => this.#contacts.get(id)?.report),
+    );
   }
 
   /** Called on followers: forgets the contacts, since another leader may change the shards. */
@@ -124,7 +136,7 @@ export class RootShard {
   #advance(): void {
     const { parts, local } = this.#given;
     if (this.#isChanging || local.shards.state.unheard.length > 0) return;
-    const map = this.#afterMove() ?? this.#withEndpoints();
+    const map = this.#afterMove() ?? this.#unified() ?? this.#withEndpoints();
     if (map === undefined) return;
     this.#isChanging = true;
     parts.spawn(local.command({ map }).finally(() => (this.#isChanging = false)));

@@ -1,7 +1,7 @@
 /** One member's part in sharding: handles requests from operators and from other shards. */
 import { emptyBytes, equalBytes, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError } from "#cluster/mvcc";
+import { ClusterError, featureLevel } from "#cluster/mvcc";
 import { assignedTo } from "#cluster/replicas";
 import { LinkError, type ClusterNetwork } from "#ports";
 import type { Administration } from "../administration.ts";
@@ -15,19 +15,22 @@ import {
   invalid,
   partnerOf,
   shardNamed,
+  unified,
   withMove,
   withMoveEnded,
   withoutLostShard,
   withoutShard,
   withShard,
 } from "./map-changes.ts";
-import { reportWire, type Report, type ShardCall } from "./messages.ts";
+import { reportWire, syncWire, type Report, type ShardCall } from "./messages.ts";
 import { callShard, RootShard } from "./root-shard.ts";
+import { ShardLinks } from "./shard-links.ts";
 
 export type ShardAction = "list" | "add" | "move" | "remove" | "skip";
 const actions: readonly ShardAction[] = ["list", "add", "move", "remove", "skip"];
 
 export class Sharding {
+  readonly links: ShardLinks;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #local: LocalShard;
@@ -36,6 +39,7 @@ export class Sharding {
   constructor(given: { parts: Parts; calls: Calls; admin: Administration }) {
     this.#parts = given.parts;
     this.#calls = given.calls;
+    this.links = new ShardLinks(given.parts, given.calls);
     this.#local = new LocalShard(given.parts, given.admin);
     this.#root = new RootShard({ ...given, local: this.#local });
   }
@@ -76,10 +80,22 @@ export class Sharding {
     if (action === "move") await this.#move(request);
     if (action === "remove") await this.#remove(request);
     if (action === "skip") await this.#skip(request);
-    // A shard that is down gets the map when it returns.
-    const syncs = this.described.map.shards.map((shard) => attempt(this.#root.sync(shard)));
-    await this.#parts.within(linkLimits.describeMsMax, Promise.all(syncs));
+    await this.#syncAll();
+    await this.#unify();
     return this.described;
+  }
+
+  /** Resolves with the reports. A shard that is down gets the map when it returns. */
+  async #syncAll(): Promise<readonly (Report | undefined)[] | undefined> {
+    const syncs = this.described.map.shards.map((shard) => attempt(this.#root.sync(shard)));
+    return this.#parts.within(linkLimits.describeMsMax, Promise.all(syncs));
+  }
+
+  /** Does at once what the root's leader would do a moment later. */
+  async #unify(): Promise<void> {
+    if (this.described.map.isUnified || this.described.unheard.length > 0) return;
+    await this.#change(async (map) => unified(map, (await this.#syncAll()) ?? [undefined]));
+    if (this.described.map.isUnified) await this.#syncAll();
   }
 
   /** IDs have no node bits, so only the root issues them. Undefined on the root itself. */
@@ -123,7 +139,7 @@ export class Sharding {
   async #map(): Promise<etcd.ShardMap> {
     const { id, name } = (await this.#network()).self;
     const { map } = this.described;
-    const alone = [{ id, name, endpoints: this.#local.endpoints }];
+    const alone = [{ id, name, endpoints: this.#local.endpoints, slot: 0 }];
     return map.shards.length > 0 ? map : { ...map, shards: alone };
   }
 
@@ -197,13 +213,19 @@ export class Sharding {
   async #add(text: string): Promise<void> {
     const shard = await this.#resolve(text);
     if ((await this.#map()).shards.some(({ id }) => id === shard.id)) return;
-    const sync = { version: 0, map: undefined, users: undefined, takeOver: 0, acceptsLoss: false };
+    const sync = syncWire.empty();
     const value = await callShard(this.#calls, { shard, sync }).catch((error: unknown) => {
       if (!hasCode(error, ["SHARD_UNLISTED"])) throw error;
       throw invalid(`${shard.name} has not joined this root; give shard add its data endpoint`);
     });
-    const { endpoints, newer } = reportWire.decode(value);
-    await this.#change((map) => withShard(map, { shard: { ...shard, endpoints }, known: newer }));
+    const { endpoints, newer, level } = reportWire.decode(value);
+    await this.#change((map) => {
+      if (map.isUnified && level < featureLevel.recovery) {
+        throw new ClusterError("FEATURE_LEVEL_LOW", `upgrade all members of ${shard.name} first`);
+      }
+      const next = withShard(map, { shard: { ...shard, endpoints }, known: newer });
+      return { ...next, revisionFloor: Math.max(map.revisionFloor, this.#parts.clock.floor) };
+    });
   }
 
   async #remove(request: etcd.ShardRequest): Promise<void> {
@@ -277,7 +299,7 @@ export class Sharding {
   async #resolve(text: string): Promise<etcd.Shard> {
     try {
       const { id, name } = await (await this.#network()).resolve(text);
-      return { id, name, endpoints: [] };
+      return { id, name, endpoints: [], slot: 0 };
     } catch (error) {
       throw error instanceof LinkError ? invalid(error.message) : error;
     }

@@ -1,0 +1,48 @@
+/** Gives each `shardEntry` of the log to the part that its topic names. */
+import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError, type Answer, type Watches } from "#cluster/mvcc";
+import { reservationEnded, Reservations } from "./reservations.ts";
+import type { ShardHost, ShardPart } from "./shard-part.ts";
+
+export class ShardMachine {
+  readonly reservations: Reservations;
+  readonly #host: ShardHost;
+  readonly #watches: () => Watches;
+  readonly #parts = new Map<string, ShardPart>();
+
+  constructor(given: Omit<ShardHost, "reservations">, watches: () => Watches) {
+    this.#watches = watches;
+    this.reservations = new Reservations(() => {
+      watches().wakeHeld();
+      given.replicas.onChange(reservationEnded);
+    });
+    this.holdWatches();
+    const host = { ...given, reservations: this.reservations };
+    this.#host = host;
+  }
+
+  /** Makes the machine's watches wait at this machine's reservations. */
+  holdWatches(): void {
+    this.#watches().holdOf = (range) => this.reservations.lowestIn(range);
+  }
+
+  loaded(): void {
+    for (const part of this.#parts.values()) part.loaded?.();
+  }
+
+  /** @yields as the part does */
+  *apply(entry: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    const { shardEntry } = entry;
+    // The proposer has a newer map, which is about to arrive.
+    if (!this.#host.replicas.routes.shards.isUnified) {
+      return refused(new ClusterError("REPLICA_MOVING"));
+    }
+    const part = shardEntry && this.#parts.get(shardEntry.topic);
+    if (shardEntry === undefined || part === undefined) {
+      return refused(new ClusterError("REPLICA_PEER_INVALID"));
+    }
+    const result = yield* part.apply(shardEntry.body, entry);
+    return result.kind === "ok" ? ok({ kind: "replica", value: result.value }) : result;
+  }
+}

@@ -1,0 +1,25 @@
+import type { Result, Work } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import type { ClusterError } from "#cluster/mvcc";
+import type { Host, Replicas } from "#cluster/replicas";
+import type { Reservations } from "./reservations.ts";
+
+/** Names the part that a log entry, or a call between shards, is for. Stored in the log. */
+export type ShardTopic = "reads" | "commit" | "moves" | "leases" | "backup";
+
+/** The services that the state machine provides to the parts. */
+export interface ShardHost extends Host {
+  readonly replicas: Replicas;
+  readonly reservations: Reservations;
+}
+
+/** The state behind one topic. It is kept in the host's `store` or `map`. */
+export interface ShardPart {
+  /**
+   * The value goes to the proposer. The machine ends a revision that is left open.
+   * @yields within long work
+   */
+  apply(body: Uint8Array, entry: etcd.InternalRaftRequest): Work<Result<Uint8Array, ClusterError>>;
+  /** Called when the machine has been loaded from its table. */
+  loaded?(): void;
+}
