@@ -296,7 +296,7 @@ describe("the index on disk", () => {
         );
         assert.equal(pair.versions.bytes, 0);
       });
-      fc.assert(property, { numRuns: hasLate ? 5 : 8 });
+      fc.assert(property, { numRuns: hasLate ? 5 : 8, examples: hasLate ? [[653_975_905]] : [] });
     });
 
   it("updates keys loaded in order without splits, and keeps uncached results intact", () => {

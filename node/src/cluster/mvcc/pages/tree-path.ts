@@ -69,6 +69,19 @@ export class TreePath {
     this.#key = undefined;
   }
 
+  /**
+   * Call at the key's newest entry, before adding one. A key that was removed and comes back with an
+   * older revision may sort after a bound that its former entries left. That bound then moves.
+   */
+  admit(key: string, { main, sub }: Place): void {
+    const { high } = this;
+    if (high === undefined || compareBound(high, { key, main, sub }) > 0) return;
+    this.change({ live: 0, dead: 0, changed: 0 });
+    Object.assign(high, boundOf(key));
+    this.#foundAt = -1;
+    this.seek(key, top);
+  }
+
   /** Call when a change of the leaf alters the past. */
   forgetCounts(): void {
     for (const branch of this.#branches) branch.pastCounts = undefined;

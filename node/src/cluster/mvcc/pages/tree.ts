@@ -117,6 +117,7 @@ export class Tree {
     if (isUpdate && this.#pushHinted(key, entry)) return;
     const path = this.#path;
     path.seek(key, top);
+    if (path.high?.key === key) path.admit(key, entry);
     const { leaf, at } = path;
     const retires = leaf.isLiveKey(at, key);
     const live = (entry.isLive ? 1 : 0) - (retires ? 1 : 0);
