@@ -39,6 +39,7 @@ import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
+import { tableLimits } from "#cluster/columns";
 import { sqlLimits } from "#sql";
 import { storageLimits } from "#storage";
 
@@ -89,6 +90,7 @@ const defaults = {
   "node/cluster/external-etcd": externalEtcdLimits,
   "node/api/ethereum": ethereumLimits,
   "node/api/explorer": explorerLimits,
+  "node/cluster/tables": tableLimits,
   "node/sql": sqlLimits,
   "node/backup": backupLimits,
 };

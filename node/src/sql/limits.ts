@@ -4,8 +4,6 @@ export const sqlLimits = {
   prefixesMax: 32,
   /** Per prefix. Beyond it, only the fields that the query names are columns. */
   fieldsMax: 1000,
-  /** A value that nests deeper counts as unreadable. */
-  jsonDepthMax: 500,
   /** Per result; the rest are only counted. */
   warningsMax: 50,
   /** How often the memory of a query's process is measured. */

@@ -18,4 +18,5 @@ export * from "./partitions.ts";
 export * from "./replication.ts";
 export * from "./sql.ts";
 export * from "./shards.ts";
+export * from "./tables.ts";
 export * from "./watch.ts";

@@ -50,6 +50,7 @@ import {
   leaseRevokeRequestWire,
 } from "./lease.ts";
 import { alarmRequestWire } from "./maintenance.ts";
+import { tablesCommandWire } from "./tables.ts";
 
 export const requestHeaderWire = message("etcdserverpb.RequestHeader", {
   id: uint64(1),
@@ -168,6 +169,7 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   ),
   /** A command for the replicated prefixes, which the node encodes. */
   replicaCommand: bytes(10015),
+  tables: optional(10044, tablesCommandWire),
   /** Raises the cluster's feature level to this one; otherwise zero. */
   featureLevel: uint32(10016),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */

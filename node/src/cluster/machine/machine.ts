@@ -45,6 +45,7 @@ import {
 import { Auth } from "#cluster/auth";
 import { Replicas } from "#cluster/replicas";
 import { ShardMachine } from "#cluster/shards";
+import { Tables } from "#cluster/tables";
 import { BulkWrites } from "./bulk-writes.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
 import { Features } from "./features.ts";
@@ -94,6 +95,7 @@ export class KeyValueMachine {
   readonly shards: ShardMachine;
   readonly reads: SnapshotReads;
   readonly storage: MachineStorage;
+  readonly tables: Tables;
   readonly #bulk: BulkWrites;
   readonly #leasing: LeaseRequests;
   readonly #versions: Versions;
@@ -123,6 +125,7 @@ export class KeyValueMachine {
     this.reads = new SnapshotReads(this.#keyspace);
     this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
     this.auth = new Auth(this.#notes);
+    this.tables = new Tables({ store: this.#notes, map: this.#map, versions: this.#versions });
     this.across = new CrossClusterState({
       external: external?.(this.#keyspace),
       store: this.#notes,
@@ -188,6 +191,7 @@ export class KeyValueMachine {
     this.leases.loaded();
     this.alarms.loaded();
     this.auth.loaded();
+    this.tables.loaded();
     this.across.loaded();
     this.replicas.loaded();
     this.shards.loaded();
@@ -273,7 +277,7 @@ export class KeyValueMachine {
 
   /** The size that counts toward the quota. */
   get sizeInUseBytes(): number {
-    return this.#versions.bytes + this.replicas.log.store.bytes;
+    return this.#versions.bytes + this.replicas.log.store.bytes + this.tables.indexes.bytes;
   }
 
   /** Bytes that the next checkpoint would write; used to decide when to make one. */
@@ -292,6 +296,7 @@ export class KeyValueMachine {
     assert(!this.#isSaving, "changes are taken once those before are saved");
     assert(!this.#versions.hasChanges, "changes are taken between entries");
     this.#isSaving = true;
+    this.tables.indexes.saveSizes();
     const { revision, compactRevision, cleanedRevision, purgedRevision, gaps, storage } =
       this.#versions;
     const index = this.#appliedIndex;
@@ -315,13 +320,14 @@ export class KeyValueMachine {
 
   /** Also while a shard move holds compacted versions. */
   get isClean(): boolean {
-    const versions = this.#versions;
-    return (versions.isClean || versions.holdsCleaning()) && this.replicas.log.store.isClean;
+    const isKept = this.#versions.isClean || this.#versions.holdsCleaning();
+    return isKept && this.replicas.log.store.isClean && this.tables.indexes.isClean;
   }
 
   /** Removes compacted data, visiting at most `max` keys and versions. Returns false when done. */
   clean(max: number): boolean {
-    return this.#versions.clean(max) || this.replicas.log.store.clean(max);
+    const { replicas, tables } = this;
+    return this.#versions.clean(max) || replicas.log.store.clean(max) || tables.indexes.clean(max);
   }
 
   #endRevision(): void {
@@ -329,34 +335,29 @@ export class KeyValueMachine {
   }
 
   #refusalOf(request: Request): ClusterError | undefined {
-    const error =
-      this.alarms.refusalOf(request) ??
-      this.auth.check(request, this.leases) ??
-      this.across.checkFree(request);
-    return error;
+    const error = this.alarms.refusalOf(request) ?? this.auth.check(request, this.leases);
+    return error ?? this.tables.refusalOf(request) ?? this.across.checkFree(request);
   }
 
   *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
     const error = this.#refusalOf(request) ?? this.replicas.routes.checkLocal(request, "write");
     if (error !== undefined) return refused(error);
-    const { deleteRange, txn, leaseRevoke, bulkBatch, replicaCommand } = request;
+    const { replicaCommand } = request;
     if (request.featureLevel > 0) return this.features.raise(request.featureLevel);
     if (replicaCommand.length > 0) return yield* this.replicas.apply(replicaCommand);
     if (request.shardEntry !== undefined) return yield* this.shards.apply(request);
+    if (request.tables !== undefined) return yield* this.tables.apply(request.tables);
+    return yield* this.#answerClient(request);
+  }
+
+  *#answerClient(request: Request): Work<Result<Answer, ClusterError>> {
+    const { deleteRange, txn, leaseRevoke, bulkBatch } = request;
     if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
     if (txn !== undefined) return yield* this.#transact(txn);
     if (leaseRevoke !== undefined) return yield* this.#leasing.revoke(leaseRevoke.id, request);
     if (bulkBatch !== undefined) return yield* this.#bulk.apply(bulkBatch);
-    return this.#answerAtOnce(request);
-  }
-
-  #answerAtOnce(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> {
-    return (
-      this.#answerKeys(request) ??
-      this.#leasing.answer(request, this.#appliedIndex) ??
-      answerOthers(this, request) ??
-      answerAuth(this.auth, request)
-    );
+    const answer = this.#answerKeys(request) ?? this.#leasing.answer(request, this.#appliedIndex);
+    return answer ?? answerOthers(this, request) ?? answerAuth(this.auth, request);
   }
 
   #answerKeys(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {

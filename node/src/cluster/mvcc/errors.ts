@@ -211,6 +211,13 @@ const refusals = {
   REPLICA_SESSION_OLD: refusal(grpcStatus.aborted, "replica: the subscription must start again"),
   REPLICA_PEER_INVALID: refusal(grpcStatus.dataLoss, "replica: a peer broke the protocol"),
 
+  TABLE_INVALID: refusal(invalidArgument, "table: invalid request"),
+  TABLE_NOT_FOUND: refusal(notFound, "table: no such table; see table list"),
+  TABLE_EXISTS: refusal(failedPrecondition, "table: the name is taken; alter or drop that table"),
+  TABLE_CHANGED: refusal(grpcStatus.aborted, "table: the definition changed meanwhile; try again"),
+  TABLE_MISFIT: refusal(invalidArgument, "table: the value does not fit a strict table"),
+  TABLES_TOO_MANY: refusal(resourceExhausted, "table: too many tables or columns; drop some"),
+
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),
   ID_COUNT_INVALID: refusal(invalidArgument, "invalid count of ids"),
   IDS_EXHAUSTED: refusal(resourceExhausted, "no ids are left"),

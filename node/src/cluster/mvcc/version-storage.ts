@@ -133,7 +133,7 @@ export class VersionStorage {
   writeLate(
     given: Written,
     options: { name: string; before: Entry | undefined; arrival: Place; compactRevision: number },
-  ): void {
+  ): Written {
     const { name, before, arrival, compactRevision } = options;
     const isListed = given.main >= compactRevision;
     const following = before?.main === given.main ? Math.max(given.sub, before.sub + 1) : given.sub;
@@ -144,6 +144,7 @@ export class VersionStorage {
     this.#add(name, entry);
     if (isListed) this.late.add(entry);
     this.unsavedBytes += entry.bytes;
+    return written;
   }
 
   /** The version must be its key's oldest. */

@@ -29,12 +29,12 @@ export interface Numbering {
   readonly slot: number;
 }
 
-/** Hears of every version that is added or purged, but not of what compactions remove. */
+/** Hears of every version that is added, purged or compacted away. */
 export interface VersionObserver {
-  /** `before` is the key's previous version. The spans are valid only during the call. */
-  added(name: string, written: Written, before: Row | undefined): void;
+  /** The spans are valid only during the call. */
+  added(name: string, written: Written): void;
   /** Called while the version can still be read. */
-  purging(name: string, row: Row): void;
+  removing(name: string, row: Row): void;
 }
 
 /** The cache of recently read versions: its capacity, and the largest version that it takes. */
@@ -72,7 +72,7 @@ export class Versions {
   constructor(options: StorageOptions) {
     this.storage = new VersionStorage(options);
     this.cache = options.cache;
-    this.#cleaner = new VersionCleaner(this.storage);
+    this.#cleaner = new VersionCleaner(this.storage, () => this.observer);
   }
 
   /** The last complete revision. A new store is at 1. */
@@ -263,13 +263,7 @@ export class Versions {
   ): Work<string | undefined> {
     this.#changes++;
     this.purgedRevision = this.next;
-    return this.#cleaner.purge(range, {
-      max,
-      removing: (name, row) => {
-        this.observer?.purging(name, row);
-        removing?.(name);
-      },
-    });
+    return this.#cleaner.purge(range, { max, removing: (name) => removing?.(name) });
   }
 
   /** The key must exist. */
@@ -342,6 +336,7 @@ export class Versions {
     const { name, before } = known;
     const { main } = written;
     const sub = this.#changes++;
+    let placed = written;
     if (main > this.#revision) {
       assert(this.#lateFrom === undefined, "a revision has late versions or timely ones");
       this.storage.write(written, known);
@@ -349,11 +344,11 @@ export class Versions {
       assert(before === undefined || before.main <= main, "a key's versions come in order");
       const { compactRevision } = this;
       const arrival = { main: this.next, sub };
-      this.storage.writeLate(written, { name, before, arrival, compactRevision });
+      placed = this.storage.writeLate(written, { name, before, arrival, compactRevision });
       this.#lateFrom = Math.min(main, this.#lateFrom ?? main);
       const isObsolete = before !== undefined || written.version === 0;
       if (main <= compactRevision && isObsolete) this.#cleaner.revisit(name);
     }
-    this.observer?.added(name, written, before);
+    this.observer?.added(name, placed);
   }
 }

@@ -15,6 +15,7 @@ import {
 } from "@pyralog/chain/codec";
 import { dotWire } from "#cluster/crdt";
 import { batchWire, placementWire, writeWire } from "#cluster/replicas";
+import { indexReadWire } from "#cluster/tables";
 import { shardCallWire, topicCallWire } from "./shards/messages.ts";
 
 /** A cluster's view of a prefix. */
@@ -48,6 +49,16 @@ const reportWire = message("pyralog.replication.Report", {
 });
 export type Report = MessageValue<typeof reportWire>;
 
+export const tablesCallWire = message("pyralog.replication.TablesCall", {
+  /** Answered with an `IndexPage`. */
+  read: optional(1, indexReadWire),
+  /** From a shard to the root. */
+  change: optional(2, etcd.tableChangeWire),
+  /** Between shards; answered with a `TableCatalog` that has the state of the indexes. */
+  list: bool(3),
+});
+export type TablesCall = MessageValue<typeof tablesCallWire>;
+
 export const callWire = message("pyralog.replication.Call", {
   number: safeUint64(1),
   /** Answered with an `About`. */
@@ -63,6 +74,7 @@ export const callWire = message("pyralog.replication.Call", {
   txn: optional(6, etcd.txnRequestWire),
   /** Answered with a `WatchResponse`: the next events; without a start revision, the revision. */
   watch: optional(7, etcd.watchCreateRequestWire),
+  tables: optional(15, tablesCallWire),
   shard: optional(8, shardCallWire),
   /** With `release`: the caller's feature level. */
   level: uint32(9),

@@ -20,6 +20,7 @@ import { hasCode, isExpected, Parts, type ReplicatorParts } from "./parts.ts";
 import { RemoteWatcher } from "./remote-watcher.ts";
 import { servePeer } from "./serve-peer.ts";
 import { Sharding } from "./shards/sharding.ts";
+import { SharedTables } from "./shared-tables.ts";
 import { subscribe } from "./subscriber.ts";
 
 type Request = Partial<etcd.InternalRaftRequest>;
@@ -36,6 +37,7 @@ const rerouted = [
 export class Replicator {
   readonly admin: Administration;
   readonly sharding: Sharding;
+  readonly tables: SharedTables;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #forwarder: Forwarder;
@@ -55,9 +57,11 @@ export class Replicator {
     this.admin = new Administration(parts, this.#calls);
     const sharding = new Sharding({ parts, calls: this.#calls, admin: this.admin });
     this.sharding = sharding;
+    const tables = new SharedTables({ parts, calls: this.#calls, sharding });
+    this.tables = tables;
     parts.spawn(
       given.network.then((network) =>
-        network.accept((stream) => parts.spawn(servePeer(parts, { stream, sharding }))),
+        network.accept((stream) => parts.spawn(servePeer(parts, { stream, sharding, tables }))),
       ),
     );
     this.#tick();
@@ -126,11 +130,11 @@ export class Replicator {
     const { member } = this.#parts;
     return this.#routed({ request, access: "write" }, async (forwarding) => {
       if (forwarding !== undefined) {
-        const { auth, leases } = member.machine;
+        const { auth, leases, tables } = member.machine;
         const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
         // Catch up first, as the log would, in case another member has just revoked a permission.
         if (auth.isEnabled) await member.readBarrier();
-        const error = member.machine.auth.check(whole, leases);
+        const error = auth.check(whole, leases) ?? tables.refusalOf(request);
         if (error !== undefined) throw error;
         return this.#forwarder.write(forwarding);
       }

@@ -29,22 +29,25 @@ import type { Parts } from "./parts.ts";
 import { publish } from "./publisher.ts";
 import { RequestIntake, type Taken } from "./request-intake.ts";
 import type { Sharding } from "./shards/sharding.ts";
+import type { SharedTables } from "./shared-tables.ts";
 
 const watchBatchBytes = 1024 * 1024;
 
 interface Served {
   readonly stream: ClusterStream;
   readonly sharding: Sharding;
+  readonly tables: SharedTables;
 }
 
-export async function servePeer(parts: Parts, { stream, sharding }: Served): Promise<void> {
+export async function servePeer(parts: Parts, served: Served): Promise<void> {
+  const { stream } = served;
   try {
     const frame = await parts.within(linkLimits.answerMsMax, stream.receive());
     if (frame === undefined) return;
     const intake = new RequestIntake(parts, stream.cluster);
     const first = await intake.take(frame);
     const report = first.kind === "request" ? first.request.report : undefined;
-    if (report === undefined) await serveCalls(parts, { stream, sharding, first, intake });
+    if (report === undefined) await serveCalls(parts, { ...served, first, intake });
     else await publish(parts, { stream, report });
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
@@ -62,9 +65,9 @@ async function serveCalls(
   parts: Parts,
   {
     stream,
-    sharding,
     first,
     intake,
+    ...services
   }: Served & { readonly first: Taken; readonly intake: RequestIntake },
 ): Promise<void> {
   const peer = stream.cluster;
@@ -73,7 +76,7 @@ async function serveCalls(
     let reply: Reply;
     try {
       if (++inFlight > linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
-      reply = { ...replyWire.empty(), value: await answer(parts, { peer, call, sharding }) };
+      reply = { ...replyWire.empty(), value: await answer(parts, { peer, call, ...services }) };
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
       reply = refusalOf(error);
@@ -108,7 +111,7 @@ interface Asked {
 
 async function answer(
   parts: Parts,
-  { peer, call, sharding }: Asked & Pick<Served, "sharding">,
+  { peer, call, sharding, tables }: Asked & Omit<Served, "stream">,
 ): Promise<Uint8Array> {
   const { write, watch } = call;
   if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
@@ -118,6 +121,7 @@ async function answer(
   if (watch !== undefined) return pollWatch(parts, { peer, watch });
   if (call.range !== undefined || call.txn !== undefined) return read(parts, { peer, call });
   await parts.member.readBarrier();
+  if (call.tables !== undefined) return tables.serve(peer, call.tables);
   if (call.shard !== undefined) return sharding.serve(peer, call.shard);
   return describeOrRelease(parts, { peer, call });
 }

@@ -4,7 +4,7 @@
  */
 import { sqlLimits } from "../limits.ts";
 import { Field } from "./field.ts";
-import { JsonSpans, type Span } from "./json-spans.ts";
+import { JsonSpans, type Span } from "#cluster/columns";
 import { hasLoneSurrogate, repairJson } from "./repair-json.ts";
 
 export class FieldTypes {

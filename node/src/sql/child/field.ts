@@ -1,6 +1,6 @@
 /** One top-level field of a prefix: the kinds of value seen, and the resulting column type. */
 import { randomBytes } from "node:crypto";
-import type { Span } from "./json-spans.ts";
+import type { Span } from "#cluster/columns";
 import { NumberType } from "./number-type.ts";
 import { hasLongFraction } from "./repair-json.ts";
 

@@ -2,7 +2,7 @@
  * The column type for the numbers of one field. Amounts stay exact, as DECIMAL. What programs print
  * for doubles becomes DOUBLE: as a DECIMAL, its long fractions would leave no room for arithmetic.
  */
-import type { Span } from "./json-spans.ts";
+import type { Span } from "#cluster/columns";
 
 const decimalDigitsMax = 38;
 const int64Digits = 19;

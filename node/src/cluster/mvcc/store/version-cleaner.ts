@@ -14,6 +14,10 @@ export interface Pin {
   readonly release: () => void;
 }
 
+interface Observer {
+  removing(key: string, row: Row): void;
+}
+
 const missesPerCleaning = 128;
 const purgedPerStep = 32;
 const oldest: Place = { main: 0, sub: 0 };
@@ -29,9 +33,11 @@ export class VersionCleaner {
   /** The compaction for which versions were last removed. */
   #cleaningFor = -1;
   readonly #pins = new Set<Pin>();
+  readonly #observer: () => Observer | undefined;
 
-  constructor(storage: VersionStorage) {
+  constructor(storage: VersionStorage, observer: () => Observer | undefined) {
     this.#storage = storage;
+    this.#observer = observer;
   }
 
   pin(compactRevision: number): Pin | undefined {
@@ -93,11 +99,16 @@ export class VersionCleaner {
         if (row.main > this.compacted) counted++;
         this.#warnReads(range);
         removing(key, row);
-        this.#storage.remove(key, row);
+        this.#remove(key, row);
         if (++removed % purgedPerStep === 0) yield;
       }
       from = `${key}\0`;
     }
+  }
+
+  #remove(key: string, row: Row): void {
+    this.#observer()?.removing(key, row);
+    this.#storage.remove(key, row);
   }
 
   #warnReads(range: KeyRange): void {
@@ -116,7 +127,7 @@ export class VersionCleaner {
     for (; removed < max; removed++) {
       const row = keys.after(key, oldest);
       if (row === undefined || comparePlaces(row, kept) >= 0) break;
-      this.#storage.remove(key, row);
+      this.#remove(key, row);
     }
     return removed;
   }

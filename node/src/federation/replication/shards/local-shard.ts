@@ -7,6 +7,7 @@ import type { Administration } from "../administration.ts";
 import { checkMovable } from "../handshake.ts";
 import { linkLimits } from "../limits.ts";
 import { hasCode, isExpected, type Parts } from "../parts.ts";
+import { copyTables } from "./copy-tables.ts";
 import type { Report, Sync } from "./messages.ts";
 
 const sampleBatchBytes = 256 * 1024;
@@ -39,6 +40,8 @@ export class LocalShard {
   /** The caller has passed a read barrier. @throws ClusterError */
   async sync(sync: Sync): Promise<Report> {
     const { version, map, users, takeOver, acceptsLoss, revisionFloor } = sync;
+    // Before the map, which may bring keys of a strict table.
+    await copyTables(this.#parts, sync.tables);
     const before = this.shards.state;
     const isNew =
       (map !== undefined && map.version > before.map.version) ||
@@ -53,6 +56,7 @@ export class LocalShard {
       revision: this.#parts.member.machine.revision,
       version: state.map.version,
       usersDigest: state.usersDigest,
+      tablesDigest: this.#parts.member.machine.tables.digest,
       endpoints: this.endpoints,
       move: state.map.move?.number ?? 0,
       hasReplica: moving !== undefined,

@@ -17,6 +17,7 @@ export const syncWire = message("pyralog.replication.ShardSync", {
   version: safeUint64(1),
   map: optional(2, etcd.shardMapWire),
   users: optional(3, copiedUsersWire),
+  tables: optional(15, etcd.tableCatalogWire),
   /** The number of a move whose other shard is lost: the receiver serves the copy that it has. */
   takeOver: safeUint64(4),
   /** The receiver gives up the keys that it is missing. */
@@ -29,6 +30,7 @@ export type Sync = MessageValue<typeof syncWire>;
 export const reportWire = message("pyralog.replication.ShardReport", {
   version: safeUint64(1),
   usersDigest: string(2),
+  tablesDigest: string(15),
   endpoints: strings(3),
   /** The number of the move that the next three fields are about. */
   move: safeUint64(4),

@@ -10,6 +10,7 @@ import { LinkError } from "#ports";
 import type { Calls } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
 import type { Parts } from "../parts.ts";
+import { tablesToCopy } from "./copy-tables.ts";
 import type { LocalShard } from "./local-shard.ts";
 import { afterReports, changed, unified } from "./map-changes.ts";
 import { reportWire, shardCallWire, type Report, type ShardCall, type Sync } from "./messages.ts";
@@ -64,6 +65,7 @@ export class RootShard {
     const { version } = map;
     const users = this.#copiedUsers();
     const sync: Sync = {
+      tables: tablesToCopy(parts, contact.report),
       version,
       map: contact.report?.version === version ? undefined : map,
       users: contact.report?.usersDigest === users.digest ? undefined : users,
@@ -74,7 +76,7 @@ export class RootShard {
     };
     const report =
       shard.id === local.shards.state.self
-        ? await local.sync({ ...sync, map: undefined, users: undefined })
+        ? await local.sync({ ...sync, map: undefined, users: undefined, tables: undefined })
         : reportWire.decode(await callShard(calls, { shard, sync }));
     Object.assign(contact, { report, heardAtMs: parts.monotonicMs });
     if (map.isUnified) parts.clock.observe(report.revision);

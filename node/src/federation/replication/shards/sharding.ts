@@ -80,13 +80,13 @@ export class Sharding {
     if (action === "move") await this.#move(request);
     if (action === "remove") await this.#remove(request);
     if (action === "skip") await this.#skip(request);
-    await this.#syncAll();
+    await this.syncAll();
     await this.#unify();
     return this.described;
   }
 
   /** Resolves with the reports. A shard that is down gets the map when it returns. */
-  async #syncAll(): Promise<readonly (Report | undefined)[] | undefined> {
+  async syncAll(): Promise<readonly (Report | undefined)[] | undefined> {
     const syncs = this.described.map.shards.map((shard) => attempt(this.#root.sync(shard)));
     return this.#parts.within(linkLimits.describeMsMax, Promise.all(syncs));
   }
@@ -94,8 +94,8 @@ export class Sharding {
   /** Does at once what the root's leader would do a moment later. */
   async #unify(): Promise<void> {
     if (this.described.map.isUnified || this.described.unheard.length > 0) return;
-    await this.#change(async (map) => unified(map, (await this.#syncAll()) ?? [undefined]));
-    if (this.described.map.isUnified) await this.#syncAll();
+    await this.#change(async (map) => unified(map, (await this.syncAll()) ?? [undefined]));
+    if (this.described.map.isUnified) await this.syncAll();
   }
 
   /** IDs have no node bits, so only the root issues them. Undefined on the root itself. */

@@ -4,7 +4,7 @@
  * where its token starts, and returns the position after it, or `failed`. It also takes a
  * byte-order mark, and the `NaN` and `Infinity` that Python writes.
  */
-import { sqlLimits } from "../limits.ts";
+import { tableLimits } from "./limits.ts";
 
 export interface Span {
   readonly start: number;
@@ -63,7 +63,7 @@ export class JsonSpans {
     const byte = this.#byte(at);
     if (byte === quote) return this.#string(at);
     if (byte === minus || (byte >= zero && byte <= nine)) return this.#number(at);
-    if (depth > sqlLimits.jsonDepthMax) return failed;
+    if (depth > tableLimits.jsonDepthMax) return failed;
     if (byte === openBrace) return this.#object(at, depth);
     if (byte === openBracket) return this.#array(at, depth);
     return this.#word(at, words.get(byte) ?? "null");

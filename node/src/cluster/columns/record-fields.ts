@@ -1,0 +1,41 @@
+import { isUtf8 } from "node:buffer";
+import { JsonSpans, type Span } from "./json-spans.ts";
+
+const backslash = 0x5c;
+
+/** The top-level fields of one record at a time. Of two with one name, the last counts. */
+export class RecordFields {
+  readonly #json = new JsonSpans();
+  #bytes: Buffer = Buffer.alloc(0);
+
+  /** Whether the value is a JSON object. Its bytes must not change while fields are read. */
+  read({ bytes, start, end }: Span & { readonly bytes: Uint8Array }): boolean {
+    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start);
+    const isObject =
+      isUtf8(this.#bytes) && this.#json.scan(this.#bytes, { start: 0, end: end - start });
+    if (!isObject) this.#json.length = 0;
+    return isObject;
+  }
+
+  /** The field's JSON text; undefined if the record lacks it. */
+  get(name: string): string | undefined {
+    const { spans, length } = this.#json;
+    for (let at = length - 4; at >= 0; at -= 4) {
+      if (!this.#isNamed(at, name)) continue;
+      return this.#bytes.toString("utf8", spans[at + 2], spans[at + 3]);
+    }
+    return undefined;
+  }
+
+  #isNamed(field: number, name: string): boolean {
+    const [start = 0, end = 0] = [this.#json.spans[field], this.#json.spans[field + 1]];
+    for (let at = start + 1; at < end - 1; at++) {
+      const byte = this.#bytes[at] ?? 0;
+      if (byte === backslash || byte >= 0x80) {
+        return JSON.parse(this.#bytes.toString("utf8", start, end)) === name;
+      }
+      if (byte !== name.charCodeAt(at - start - 1)) return false;
+    }
+    return end - start - 2 === name.length;
+  }
+}
