@@ -1,7 +1,6 @@
 /** Fits writes into as few etcd transactions as etcd's limits allow. */
 import type { etcd } from "@pyralog/chain/codec";
-import { isSingle, RangeUnion, type KeyRange } from "#cluster/mvcc";
-import { writtenRanges } from "#cluster/machine";
+import { isSingle, RangeUnion, writtenRanges, type KeyRange } from "#cluster/mvcc";
 import type { Layout, Step } from "./layout.ts";
 
 type Room = Pick<Layout, "operationsMax" | "bytesMax">;

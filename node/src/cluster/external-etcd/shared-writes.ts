@@ -4,8 +4,7 @@
  */
 import { defined } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { writtenRanges } from "#cluster/machine";
-import { ClusterError } from "#cluster/mvcc";
+import { ClusterError, writtenRanges } from "#cluster/mvcc";
 import type { Clock } from "#ports";
 import { markerWire, phase } from "./layout.ts";
 import { externalEtcdLimits } from "./limits.ts";

@@ -22,7 +22,7 @@ export {
   type InDoubt,
 } from "./cross-cluster/in-doubt.ts";
 export { decision, type PreparedPart } from "./cross-cluster/prepared-part.ts";
-export { heldRanges, writtenRanges } from "./cross-cluster/written-ranges.ts";
+export { heldRanges } from "./cross-cluster/written-ranges.ts";
 export { featureMetrics, raiseLevelRequest } from "./features.ts";
 export { KeyValueMachine } from "./machine.ts";
 export { clusterIdOf, memberIdOf, Members, peerFromUrl, peerUrl } from "./members.ts";

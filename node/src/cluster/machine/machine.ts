@@ -143,7 +143,8 @@ export class KeyValueMachine {
       keyspace: this.#keyspace,
       refusalOf: (request: Partial<Request>) => this.#refusalOf(whole(request)),
       answer: (request: Partial<Request>) => this.#answer(whole(request)),
-      lockOf: (range: KeyRange) => this.across.lockOf(range),
+      acrossLockOf: (range: KeyRange) => this.across.lockOf(range),
+      lockOf: (range: KeyRange) => this.across.lockOf(range) ?? this.shards.commits.lockOf(range),
       endRevision: () => this.#endRevision(),
       users: this.auth,
       map: this.#map,
@@ -152,7 +153,10 @@ export class KeyValueMachine {
       wakeWatches: () => this.#watches.wakeAll(),
     };
     this.replicas = new Replicas(host, storage);
-    this.shards = new ShardMachine({ ...host, replicas: this.replicas }, () => this.#watches);
+    this.shards = new ShardMachine(
+      { ...host, replicas: this.replicas, reads: this.reads },
+      () => this.#watches,
+    );
     const stores = [this.replicas.log.store.storage, this.#versions.storage];
     const needsAllVersions = (): boolean => !this.#map.isComplete;
     this.storage = new MachineStorage({ cache, stores, needsAllVersions });
@@ -297,6 +301,7 @@ export class KeyValueMachine {
     assert(!this.#versions.hasChanges, "changes are taken between entries");
     this.#isSaving = true;
     this.tables.indexes.saveSizes();
+    this.shards.save();
     const { revision, compactRevision, cleanedRevision, purgedRevision, gaps, storage } =
       this.#versions;
     const index = this.#appliedIndex;
@@ -336,7 +341,9 @@ export class KeyValueMachine {
 
   #refusalOf(request: Request): ClusterError | undefined {
     const error = this.alarms.refusalOf(request) ?? this.auth.check(request, this.leases);
-    return error ?? this.tables.refusalOf(request) ?? this.across.checkFree(request);
+    const { tables, across, shards } = this;
+    const invalid = error ?? tables.refusalOf(request);
+    return invalid ?? across.checkFree(request) ?? shards.commits.checkFree(request);
   }
 
   *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {

@@ -175,6 +175,20 @@ const refusals = {
   SHARD_BUSY: refusal(failedPrecondition, "shard: another change is in progress"),
   SHARD_UNHEARD: refusal(unavailable, "shard: restored, and waiting for the newest shard map"),
   SHARD_KEYS_MISSING: refusal(failedPrecondition, "shard: the keys of a prefix are missing"),
+  /** The detail names the shard that decides that transaction. */
+  KEY_LOCKED: refusal(
+    grpcStatus.aborted,
+    "shard: a transaction across shards has locked a key, and waits for the shard that decides it",
+  ),
+  SHARD_TXN_ABORTED: refusal(
+    grpcStatus.aborted,
+    "shard: the transaction across shards took too long, and had no effect; try again",
+  ),
+  /** Not `unavailable`, which some clients retry. */
+  SHARD_RESPONSE_LOST: refusal(
+    grpcStatus.deadlineExceeded,
+    "shard: the transaction is committed, but a shard's response is missing",
+  ),
   SHARD_MOVE_FAILED: refusal(failedPrecondition, "shard: the move was cancelled"),
   REPLICA_SPANS_HOMES: refusal(failedPrecondition, "replica: the request spans several homes"),
   REPLICA_NOT_HOME: refusal(failedPrecondition, "replica: this call is not forwarded to the home"),

@@ -12,7 +12,7 @@ export {
   checkWatchRequest,
   requestLimits,
 } from "./check-request.ts";
-export { holds } from "./compare.ts";
+export { holds, holdsBefore } from "./compare.ts";
 export { ClusterError, clusterErrorCodes, type ClusterErrorCode } from "./errors.ts";
 export { hashVersions, type KvHash } from "./hash-versions.ts";
 export type { KeyHistory, Version } from "./key-history.ts";
@@ -47,7 +47,16 @@ export { Notes, type MachineStore } from "./machine-store.ts";
 export type { Answer, AuthResponse, Outcome } from "./outcome.ts";
 export { cacheBytesDefault, PageCache } from "./pages/page-cache.ts";
 export { RangeUnion } from "./range-union.ts";
-export { checkRevision, createRead, rangeResponse, recordsOf, responseOf } from "./read-range.ts";
+export {
+  checkRevision,
+  createRead,
+  isFiltered,
+  rangeResponse,
+  recordsOf,
+  responseOf,
+  withoutValue,
+} from "./read-range.ts";
+export type { Reply } from "./replies.ts";
 export { createSavedFilter } from "./saved-entries.ts";
 export { DeferredAnswer, SnapshotReads } from "./snapshot-reads.ts";
 export { sortInSteps } from "./sort-in-steps.ts";
@@ -70,7 +79,7 @@ export {
   type TableRange,
 } from "./table-keys.ts";
 export { decodeState, encodeState, type TableState } from "./table-state.ts";
-export { touchedKeys } from "./touched-keys.ts";
+export { touchedKeys, writtenRanges } from "./touched-keys.ts";
 export { isReadOnly, transact } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
 export { joined, joinUnsaved, nothingUnsaved, type UnsavedIndex } from "./version-index.ts";

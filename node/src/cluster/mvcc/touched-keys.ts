@@ -34,6 +34,28 @@ function* touchedByTxn({ compare, success, failure }: etcd.TxnRequest): Generato
   }
 }
 
+/**
+ * Ignores lease revocations, which skip locked keys.
+ * @yields a range for each write, in both branches of a transaction
+ */
+export function* writtenRanges({
+  put,
+  deleteRange,
+  txn,
+  bulkBatch,
+}: Partial<etcd.InternalRaftRequest>): Generator<KeyRange, undefined> {
+  if (put !== undefined) yield single(put.key);
+  if (deleteRange !== undefined) yield rangeOf(deleteRange);
+  if (txn !== undefined) yield* writtenBy([...txn.success, ...txn.failure]);
+  for (const { key } of bulkBatch?.puts ?? []) yield single(key);
+}
+
+function* writtenBy(operations: readonly etcd.RequestOp[]): Generator<KeyRange, undefined> {
+  for (const { requestPut, requestDeleteRange, requestTxn } of operations) {
+    yield* writtenRanges({ put: requestPut, deleteRange: requestDeleteRange, txn: requestTxn });
+  }
+}
+
 function single(key: Uint8Array): KeyRange {
   const from = latin1FromBytes(key);
   return { from, to: `${from}\0` };

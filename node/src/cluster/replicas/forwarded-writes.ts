@@ -86,7 +86,11 @@ function* carryOut(context: Context, { peer, write }: Forwarded): Work<Forwarded
     if (error !== undefined) return refusal(error);
   }
   const answer = yield* context.answer(request);
-  if (answer.kind === "refused") return refusal(answer.error);
+  if (answer.kind === "refused") {
+    // Another cluster's release may not know the code.
+    const isUnknown = answer.error.code === "KEY_LOCKED" && !context.routes.shards.get(peer);
+    return refusal(isUnknown ? new ClusterError("KEY_HELD") : answer.error);
+  }
   yield* capture(context);
   context.endRevision();
   const response = yield* responseOf(answer.value);

@@ -44,8 +44,7 @@ export function* capture(context: Context): Work<void> {
     const replica = context.routes.recorderOf(history.key);
     if (replica === undefined || !history.isNewest(row)) continue;
     if (isMeasured(replica, history.key))
-      replica.bytes +=
-        (isDeletion ? 0 : version.bytes) - (history.at(versions.revision)?.bytes ?? 0);
+      replica.bytes += (isDeletion ? 0 : version.bytes) - (history.at(row.main - 1)?.bytes ?? 0);
     if (!replica.isTracked) continue;
     const stamp = stamps.get(replica) ?? nextStamp(context, replica);
     stamps.set(replica, stamp);

@@ -2,6 +2,25 @@
  * The replicated state that makes unified shards one key space. Pure; its drivers are in
  * `federation/replication/shards`, and the shard map is in `cluster/replicas`.
  */
+export type { Commits } from "./commit/commits.ts";
+export { KeyLocks } from "./commit/key-locks.ts";
+export { commitLimits } from "./commit/limits.ts";
+export {
+  commitCommandWire,
+  commitResultWire,
+  decisionWire,
+  partBodyWire,
+  type CommitCommand,
+  type CommitResult,
+  type Decision,
+  type Finish,
+  type PartBody,
+  type Prepared,
+  type Vote,
+} from "./commit/messages.ts";
+export { partKind, type Locks } from "./commit/part.ts";
+export { SplitTxn } from "./commit/split-txn.ts";
+export { txnPartWire } from "./commit/txn-messages.ts";
 export { reservationEnded, type Reservations } from "./reservations.ts";
 export { ShardMachine } from "./shard-machine.ts";
 export type { ShardTopic } from "./shard-part.ts";

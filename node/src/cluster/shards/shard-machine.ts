@@ -2,11 +2,13 @@
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type Answer, type Watches } from "#cluster/mvcc";
+import { Commits } from "./commit/commits.ts";
 import { reservationEnded, Reservations } from "./reservations.ts";
 import type { ShardHost, ShardPart } from "./shard-part.ts";
 
 export class ShardMachine {
   readonly reservations: Reservations;
+  readonly commits: Commits;
   readonly #host: ShardHost;
   readonly #watches: () => Watches;
   readonly #parts = new Map<string, ShardPart>();
@@ -20,6 +22,8 @@ export class ShardMachine {
     this.holdWatches();
     const host = { ...given, reservations: this.reservations };
     this.#host = host;
+    this.commits = new Commits(host);
+    this.#parts.set("commit", this.commits);
   }
 
   /** Makes the machine's watches wait at this machine's reservations. */
@@ -29,6 +33,11 @@ export class ShardMachine {
 
   loaded(): void {
     for (const part of this.#parts.values()) part.loaded?.();
+  }
+
+  /** Call before the notes are taken. */
+  save(): void {
+    for (const part of this.#parts.values()) part.save?.();
   }
 
   /** @yields as the part does */

@@ -1,6 +1,6 @@
 import type { Result, Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import type { ClusterError } from "#cluster/mvcc";
+import type { ClusterError, SnapshotReads } from "#cluster/mvcc";
 import type { Host, Replicas } from "#cluster/replicas";
 import type { Reservations } from "./reservations.ts";
 
@@ -11,6 +11,9 @@ export type ShardTopic = "reads" | "commit" | "moves" | "leases" | "backup";
 export interface ShardHost extends Host {
   readonly replicas: Replicas;
   readonly reservations: Reservations;
+  readonly reads: SnapshotReads;
+  /** As `lockOf`, for cross-cluster transactions alone. */
+  readonly acrossLockOf: Host["lockOf"];
 }
 
 /** The state behind one topic. It is kept in the host's `store` or `map`. */
@@ -22,4 +25,6 @@ export interface ShardPart {
   apply(body: Uint8Array, entry: etcd.InternalRaftRequest): Work<Result<Uint8Array, ClusterError>>;
   /** Called when the machine has been loaded from its table. */
   loaded?(): void;
+  /** Called before the store is saved, for state that is encoded late. */
+  save?(): void;
 }

@@ -36,8 +36,8 @@ export interface ReplicatorParts {
 }
 
 const stepsPerTurn = 128;
-/** Transient refusals caused by a cross-cluster transaction. */
-export const locked: readonly string[] = ["KEY_HELD", "CHAIN_BEHIND"];
+/** Transient refusals caused by a transaction across clusters or shards. */
+export const locked: readonly string[] = ["KEY_HELD", "KEY_LOCKED", "CHAIN_BEHIND"];
 
 /** Failures of a member, not of the request: a write may or may not have been applied. */
 export const transient: readonly string[] = [

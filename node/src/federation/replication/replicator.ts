@@ -30,6 +30,7 @@ const rerouted = [
   "REPLICA_MOVING",
   "REPLICA_UNREACHABLE",
   "KEY_HELD",
+  "KEY_LOCKED",
   "CHAIN_BEHIND",
   "SHARD_UNHEARD",
 ];
@@ -126,18 +127,44 @@ export class Replicator {
     return outcome;
   }
 
-  #write(request: Request): Promise<Outcome> {
+  async #write(request: Request): Promise<Outcome> {
+    const { txn, deleteRange } = request;
+    try {
+      if (!this.#isSpanning(request)) return await this.#writeToOne(request);
+    } catch (error) {
+      // A move has just separated its keys.
+      const isSplit = hasCode(error, ["SHARDS_SPANNED"]) && this.#isSpanning(request);
+      if (!isSplit) throw error;
+    }
+    await this.#authorize(request);
+    return this.sharding.transactions.write({ txn, deleteRange });
+  }
+
+  #isSpanning({ txn, deleteRange }: Request): boolean {
+    const { shards } = this.#parts.replicas.routes;
+    if (!shards.isUnified || (txn ?? deleteRange) === undefined) return false;
+    return shards.ownerOf({ txn, deleteRange }).kind === "refused";
+  }
+
+  /** For a write that does not go through this shard's log. @throws ClusterError */
+  async #authorize(request: Request): Promise<void> {
+    const { member } = this.#parts;
+    // Catch up first, as the log would, in case another member has just revoked a permission.
+    if (member.machine.auth.isEnabled) await member.readBarrier();
+    const { auth, leases, tables } = member.machine;
+    const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
+    const error = auth.check(whole, leases) ?? tables.refusalOf(request);
+    if (error !== undefined) throw error;
+  }
+
+  #writeToOne(request: Request): Promise<Outcome> {
     const { member } = this.#parts;
     return this.#routed({ request, access: "write" }, async (forwarding) => {
       if (forwarding !== undefined) {
-        const { auth, leases, tables } = member.machine;
-        const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
-        // Catch up first, as the log would, in case another member has just revoked a permission.
-        if (auth.isEnabled) await member.readBarrier();
-        const error = auth.check(whole, leases) ?? tables.refusalOf(request);
-        if (error !== undefined) throw error;
+        await this.#authorize(request);
         return this.#forwarder.write(forwarding);
       }
+      await this.sharding.transactions.unlocked(request);
       const { wallMs: proposedAtMs, clock } = this.#parts;
       const answer = await member.propose({
         ...request,
@@ -168,6 +195,8 @@ export class Replicator {
       } catch (error) {
         const refusal = asClusterError(error);
         if (!hasCode(refusal, rerouted) || this.#parts.monotonicMs >= lastMs) throw refusal;
+        // The next attempt waits at the shard until the lock is released.
+        if (refusal.code === "KEY_LOCKED" && !this.#parts.isClosed) continue;
       }
       await this.#parts.sleep(linkLimits.retryMs);
     }

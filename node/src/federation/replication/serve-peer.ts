@@ -117,7 +117,10 @@ async function answer(
   if (parts.member.status().leader === 0n) throw new ClusterError("NO_LEADER");
   if (call.topic !== undefined) return sharding.links.serve(peer, call.topic);
   if (parts.replicas.routes.shards.get(peer) !== undefined) parts.clock.observe(call.revisionFloor);
-  if (write !== undefined) return applyWrite(parts, { peer, write });
+  if (write !== undefined) {
+    await sharding.transactions.unlocked(write);
+    return applyWrite(parts, { peer, write });
+  }
   if (watch !== undefined) return pollWatch(parts, { peer, watch });
   if (call.range !== undefined || call.txn !== undefined) return read(parts, { peer, call });
   await parts.member.readBarrier();

@@ -74,10 +74,8 @@ describe("shards", () => {
   );
 
   it(
-    "name the shards that a request or a lease spans",
+    "name the shards that a lease spans",
     sharded(async ({ c0 }) => {
-      const spanned = { code: "SHARDS_SPANNED", message: /c1, c0/ };
-      await assert.rejects(c0.txn({ success: puts("a=2", "/other=2") }), spanned);
       await assert.rejects(c0.putWith({ ...putOf("a=2"), lease: 7n }), { code: "SHARDS_SPANNED" });
     }),
   );

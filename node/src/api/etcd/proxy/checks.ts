@@ -15,7 +15,6 @@ import {
   type Write,
   type Written,
 } from "#cluster/external-etcd";
-import { writtenRanges } from "#cluster/machine";
 import {
   checkDeleteRangeRequest,
   checkPutRequest,
@@ -23,6 +22,7 @@ import {
   ClusterError,
   isReadOnly,
   type KeyRange,
+  writtenRanges,
 } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
 import type { Replicator } from "#federation/replication";

@@ -15,8 +15,7 @@ import {
   type EtcdMember,
   type Write,
 } from "#cluster/external-etcd";
-import { writtenRanges } from "#cluster/machine";
-import { endless, type KeyRange } from "#cluster/mvcc";
+import { endless, writtenRanges, type KeyRange } from "#cluster/mvcc";
 import { comparesOf, operationsOf, rangeOfPrefix } from "#cluster/replicas";
 
 const forwardedHeaders = ["token", "authorization", "hasleader", "client-api-version"];

@@ -13,8 +13,8 @@ import {
   type KeyRange,
   type Keyspace,
 } from "#cluster/mvcc";
+import type { KeyLocks } from "#cluster/shards";
 import type { Grants } from "./grants.ts";
-import type { KeyLocks } from "./key-locks.ts";
 import { heldRanges, readRanges } from "./written-ranges.ts";
 
 /**
@@ -64,7 +64,7 @@ export interface CheckedPart {
   readonly account: Uint8Array;
   readonly keyspace: Keyspace;
   readonly grants: Grants;
-  readonly holds: KeyLocks;
+  readonly holds: Pick<KeyLocks, "touches">;
   /** How many more keys the account may lock. */
   readonly keysLeft: number;
   /** Limits the part's read results, which are published through the chain. */

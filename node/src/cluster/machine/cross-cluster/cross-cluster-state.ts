@@ -9,18 +9,19 @@ import {
   ClusterError,
   storedRules,
   touchedKeys,
+  writtenRanges,
   type KeyRange,
   type Keyspace,
   type MachineStore,
 } from "#cluster/mvcc";
+import { KeyLocks } from "#cluster/shards";
 import { Backlog } from "./backlog.ts";
 import { carryOut, deleteName } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
-import { KeyLocks } from "./key-locks.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import { checkEvaluatedPart, checkPart, keysIn, type Evaluation } from "./check-part.ts";
 import { decision, preparedPartWire, type PreparedPart } from "./prepared-part.ts";
-import { heldRanges, writtenRanges } from "./written-ranges.ts";
+import { heldRanges } from "./written-ranges.ts";
 
 const heightName = "across/height";
 const clusterName = "across/cluster";

@@ -6,7 +6,7 @@
 import { bytesFromLatin1, emptyBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { endless, isSingle, type KeyRange } from "#cluster/mvcc";
-import { KeyLocks } from "./key-locks.ts";
+import { KeyLocks } from "#cluster/shards";
 import { decision, type PreparedPart } from "./prepared-part.ts";
 import { heldRanges } from "./written-ranges.ts";
 

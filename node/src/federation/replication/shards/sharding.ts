@@ -9,6 +9,7 @@ import type { Calls } from "../calls.ts";
 import { checkMovable } from "../handshake.ts";
 import { linkLimits } from "../limits.ts";
 import { hasCode, isExpected, type Parts } from "../parts.ts";
+import { Transactions } from "./commit/transactions.ts";
 import { LocalShard } from "./local-shard.ts";
 import {
   changed,
@@ -31,6 +32,7 @@ const actions: readonly ShardAction[] = ["list", "add", "move", "remove", "skip"
 
 export class Sharding {
   readonly links: ShardLinks;
+  readonly transactions: Transactions;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #local: LocalShard;
@@ -40,6 +42,7 @@ export class Sharding {
     this.#parts = given.parts;
     this.#calls = given.calls;
     this.links = new ShardLinks(given.parts, given.calls);
+    this.transactions = new Transactions(this.links);
     this.#local = new LocalShard(given.parts, given.admin);
     this.#root = new RootShard({ ...given, local: this.#local });
   }
@@ -51,6 +54,7 @@ export class Sharding {
 
   tick(): void {
     const { shards } = this.#local;
+    if (shards.isUnified) this.transactions.recovery.tick();
     if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
     this.#local.lead();
     if (shards.isRoot) this.#root.lead();
@@ -236,7 +240,11 @@ export class Sharding {
 
   async #without(map: etcd.ShardMap, request: etcd.ShardRequest): Promise<etcd.ShardMap> {
     const shard = shardNamed(map, request.shard);
-    if (!request.isForced || shard === map.shards[0]) return withoutShard(map, shard);
+    if (!request.isForced || shard === map.shards[0]) {
+      const next = withoutShard(map, shard);
+      await this.transactions.checkRemovable(shard);
+      return next;
+    }
     if ((await this.#reach(shard)) !== undefined) {
       throw invalid(`${shard.name} answers; move its prefixes, and remove it without --force`);
     }

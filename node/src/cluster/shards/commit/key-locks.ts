@@ -1,6 +1,6 @@
 /**
- * Key locks of cross-cluster transactions. A range lock also covers keys that do not exist. A key
- * with several holders is unlocked when the last one releases it.
+ * Key locks of transactions across clusters or shards. A range lock also covers keys that do not
+ * exist. A key with several holders is unlocked when the last one releases it.
  */
 import { isInside, isSingle, SortedEntries, type KeyRange } from "#cluster/mvcc";
 
@@ -13,7 +13,7 @@ export class KeyLocks {
   readonly #keys = new SortedEntries<HeldKey>();
   /** Locked ranges of more than one key. */
   #ranges: readonly KeyRange[] = [];
-  readonly #byHolder = new Map<bigint, readonly KeyRange[]>();
+  readonly #byHolder = new Map<bigint | number, readonly KeyRange[]>();
 
   get isEmpty(): boolean {
     return this.#byHolder.size === 0;
@@ -32,7 +32,7 @@ export class KeyLocks {
   }
 
   /** The holder must not hold any lock yet. */
-  hold(holder: bigint, ranges: readonly KeyRange[]): void {
+  hold(holder: bigint | number, ranges: readonly KeyRange[]): void {
     this.#byHolder.set(holder, ranges);
     for (const range of ranges) {
       if (!isSingle(range)) this.#ranges = [...this.#ranges, range];
@@ -40,7 +40,7 @@ export class KeyLocks {
     }
   }
 
-  free(holder: bigint): void {
+  free(holder: bigint | number): void {
     for (const range of this.#byHolder.get(holder) ?? []) {
       if (isSingle(range)) this.#freeKey(range.from);
       else this.#ranges = this.#ranges.toSpliced(this.#ranges.indexOf(range), 1);
@@ -62,6 +62,6 @@ export class KeyLocks {
   }
 }
 
-function isOverlapping(one: KeyRange, other: KeyRange): boolean {
+export function isOverlapping(one: KeyRange, other: KeyRange): boolean {
   return one.from < other.to && other.from < one.to;
 }

@@ -1,0 +1,262 @@
+/** A shard's state in the two-phase commit, as a participant and as a decider (ADR 031). */
+import { emptyBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import { CodecError, type etcd } from "@pyralog/chain/codec";
+import {
+  ClusterError,
+  endless,
+  storedRules,
+  touchedKeys,
+  writtenRanges,
+  type KeyRange,
+} from "#cluster/mvcc";
+import { describePrefix, replicaLimits, type Shards } from "#cluster/replicas";
+import type { ShardHost, ShardPart } from "../shard-part.ts";
+import { Decisions } from "./decisions.ts";
+import { commitLimits } from "./limits.ts";
+import {
+  commitCommandWire,
+  commitResultWire,
+  type CommitCommand,
+  type CommitResult,
+  type Decide,
+  type Decision,
+  type Finish,
+  type PartBody,
+  type Prepare,
+  type Prepared,
+  type Vote,
+} from "./messages.ts";
+import { leaseLock, partKind, type Locks, type OpenPart, type Part } from "./part.ts";
+import { PreparedParts } from "./prepared-parts.ts";
+import { TxnPart } from "./txn-part.ts";
+
+const noResult = commitResultWire.empty();
+
+export class Commits implements ShardPart {
+  readonly prepared: PreparedParts;
+  readonly decisions: Decisions;
+  readonly #host: ShardHost;
+  readonly #kinds = new Map<number, OpenPart>();
+  readonly #opened = new WeakMap<Prepared, Part>();
+
+  constructor(host: ShardHost) {
+    this.#host = host;
+    this.prepared = new PreparedParts(host.store);
+    this.decisions = new Decisions(host.store, replicaLimits.shardsMax);
+    this.register(partKind.txn, (body) => new TxnPart(host, body));
+  }
+
+  /** Adds a kind of part. Call it while the machine is constructed. */
+  register(kind: number, open: OpenPart): void {
+    this.#kinds.set(kind, open);
+  }
+
+  loaded(): void {
+    this.prepared.loaded();
+    this.decisions.loaded();
+    for (const { reservation, writes } of this.prepared.all()) {
+      this.#host.reservations.add(reservation, writes);
+    }
+  }
+
+  /** Call before the notes are taken. */
+  save(): void {
+    this.prepared.save();
+    this.decisions.save();
+  }
+
+  /** @throws ClusterError if a peer has sent something else than a part */
+  open({ kind, body }: PartBody): Part {
+    const part = decoded(() => this.#kinds.get(kind)?.(body));
+    if (part === undefined) throw new ClusterError("REPLICA_PEER_INVALID");
+    return part;
+  }
+
+  /** All reservations below `below` that wait for the decider have ended. */
+  progressOf(decider: string): { readonly below: number; readonly isWaiting: boolean } {
+    const first = [...this.prepared.all()].find(({ prepare }) => prepare.decider === decider);
+    const below = first?.reservation ?? this.#host.keyspace.versions.next;
+    return { below, isWaiting: first !== undefined };
+  }
+
+  /**
+   * The response of a part that is committed here.
+   * @yields between batches of keys @throws ClusterError
+   */
+  *respond(body: PartBody, decision: Decision): Work<Uint8Array> {
+    const part = this.open(body);
+    const response = part.respond === undefined ? emptyBytes : yield* part.respond(decision);
+    if (this.#host.keyspace.versions.purgedRevision < decision.revision) return response;
+    if (keysOf(part.locks()).every((range) => this.#shards.owns(range))) return response;
+    throw new ClusterError("REPLICA_MOVING");
+  }
+
+  /** Refuses locks that a prepared part conflicts with. */
+  checkUnlocked(locks: Locks): ClusterError | undefined {
+    return this.#lockedBy(this.prepared.conflictOf(locks));
+  }
+
+  /** Refuses a request of this shard alone that must wait for a prepared part. */
+  checkFree(request: Partial<etcd.InternalRaftRequest>): ClusterError | undefined {
+    if (this.prepared.size === 0) return undefined;
+    const { leaseRevoke } = request;
+    if (leaseRevoke !== undefined) return this.#lockedBy(this.#holderOfLease(leaseRevoke.id));
+    return this.checkUnlocked({
+      reads: [...touchedKeys(request)],
+      writes: [...writtenRanges(request)],
+    });
+  }
+
+  /** Refuses a range in which a prepared part holds any lock. */
+  lockOf(range: KeyRange): ClusterError | undefined {
+    return this.#lockedBy(this.prepared.holderOf(range));
+  }
+
+  /** @yields between batches of keys */
+  *apply(body: Uint8Array): Work<Result<Uint8Array, ClusterError>> {
+    const command = decoded(() => commitCommandWire.decode(body, storedRules));
+    if (command === undefined) return refused(new ClusterError("REPLICA_PEER_INVALID"));
+    return ok(commitResultWire.encode(yield* this.#apply(command)));
+  }
+
+  get #shards(): Shards {
+    return this.#host.replicas.routes.shards;
+  }
+
+  *#apply(command: CommitCommand): Work<CommitResult> {
+    const { prepare, decide } = command;
+    for (const finish of command.finishes) yield* this.#finish(finish);
+    for (const below of command.settled) this.decisions.settle(below);
+    if (prepare !== undefined) {
+      const vote = yield* this.#prepare(prepare);
+      return vote.kind === "ok" ? { ...noResult, vote: vote.value } : refusalOf(vote.error);
+    }
+    if (decide !== undefined) {
+      const made = yield* this.#decide(decide);
+      return made.kind === "ok" ? { ...noResult, decision: made.value } : refusalOf(made.error);
+    }
+    return { ...noResult, finishes: command.inquiries.map((one) => this.decisions.inquire(one)) };
+  }
+
+  *#prepare(prepare: Prepare): Work<Result<Vote, ClusterError>> {
+    const known = this.prepared.withId(prepare.id);
+    if (known !== undefined) return ok(known);
+    if (this.#shards.get(prepare.decider) === undefined) {
+      return refused(new ClusterError("REPLICA_MOVING"));
+    }
+    if (this.prepared.size >= commitLimits.preparedMax) {
+      return refused(new ClusterError("REQUESTS_TOO_MANY"));
+    }
+    const part = decoded(() => this.#kinds.get(prepare.part.kind)?.(prepare.part.body));
+    if (part === undefined) return refused(new ClusterError("REPLICA_PEER_INVALID"));
+    const locks = part.locks();
+    const vote = yield* this.#vote(part, locks);
+    if (vote.kind === "refused") return vote;
+    const { versions } = this.#host.keyspace;
+    const prepared = { prepare, reservation: versions.next, vote: vote.value, ...locks };
+    this.prepared.add(prepared);
+    this.#opened.set(prepared, part);
+    this.#host.reservations.add(prepared.reservation, locks.writes);
+    versions.skipTo(prepared.reservation);
+    return ok(prepared);
+  }
+
+  *#decide({ id, part: body, votes }: Decide): Work<Result<Decision, ClusterError>> {
+    if (!votes.every(({ reservation }) => this.decisions.mayCommit(reservation))) {
+      return refused(new ClusterError("SHARD_TXN_ABORTED"));
+    }
+    const part = decoded(() => this.#kinds.get(body.kind)?.(body.body));
+    if (part === undefined) return refused(new ClusterError("REPLICA_PEER_INVALID"));
+    const own = yield* this.#vote(part, part.locks());
+    if (own.kind === "refused") return own;
+    const verdict = part.decide([...votes.map(({ vote }) => vote), own.value]);
+    if (verdict.kind === "refused") return verdict;
+    for (const { reservation } of votes) this.#advance(reservation);
+    const decision = {
+      revision: this.#host.keyspace.versions.next,
+      verdict: verdict.value.slice(),
+    };
+    for (const { reservation } of votes) this.decisions.commit({ id, reservation }, decision);
+    yield* this.#commit(part, decision);
+    return ok(decision);
+  }
+
+  *#vote(part: Part, locks: Locks): Work<Result<Uint8Array, ClusterError>> {
+    const error = this.#checkServed(keysOf(locks)) ?? this.checkUnlocked(locks);
+    return error === undefined ? yield* part.vote() : refused(error);
+  }
+
+  /** Only the shard that orders all writes to a key can lock it. */
+  #checkServed(ranges: readonly KeyRange[]): ClusterError | undefined {
+    const { replicas, acrossLockOf } = this.#host;
+    for (const range of ranges) {
+      if (!this.#shards.owns(range)) return new ClusterError("REPLICA_MOVING");
+      const replica = replicas.routes.overlapping(range).find(({ isServing }) => !isServing);
+      if (replica !== undefined) {
+        const detail = `other clusters write ${describePrefix(replica)}; leave it out of transactions across shards`;
+        return new ClusterError("REPLICA_SPANS_HOMES", detail);
+      }
+      const error = acrossLockOf(range);
+      if (error !== undefined) return error;
+    }
+    return undefined;
+  }
+
+  /**
+   * The reservation outlasts the writes, since reads may run between their steps.
+   * @yields between batches of keys
+   */
+  *#finish({ reservation, decision, isLost }: Finish): Work<void> {
+    const prepared = this.prepared.get(reservation);
+    if (prepared === undefined) return;
+    if (decision !== undefined) {
+      yield* this.#commit(this.#opened.get(prepared) ?? this.open(prepared.prepare.part), decision);
+    } else if (isLost) this.prepared.keepLost(prepared);
+    this.prepared.remove(prepared);
+    this.#host.reservations.end(reservation);
+  }
+
+  *#commit(part: Part, decision: Decision): Work<void> {
+    yield* part.commit(decision);
+    if (!this.#host.replicas.isEmpty) yield* this.#host.replicas.capture();
+    this.#host.endRevision();
+    // Also without writes: what the part has read must not change at or below the revision.
+    this.#advance(decision.revision);
+  }
+
+  #advance(revision: number): void {
+    const { versions } = this.#host.keyspace;
+    if (revision > versions.revision) versions.skipTo(revision);
+  }
+
+  #holderOfLease(id: bigint): Prepared | undefined {
+    let holder = this.prepared.holderOf(leaseLock(id));
+    for (const key of this.#host.keyspace.leases.keysOf(id)) {
+      holder ??= this.prepared.holderOf({ from: key, to: `${key}\0` });
+      if (holder !== undefined) break;
+    }
+    return holder;
+  }
+
+  #lockedBy(holder: Prepared | undefined): ClusterError | undefined {
+    return holder && new ClusterError("KEY_LOCKED", this.#shards.get(holder.prepare.decider)?.name);
+  }
+}
+
+/** Without the locks on leases. */
+function keysOf({ reads, writes }: Locks): readonly KeyRange[] {
+  return [...reads, ...writes].filter(({ from }) => from < endless);
+}
+
+function decoded<Value>(decode: () => Value): Value | undefined {
+  try {
+    return decode();
+  } catch (error) {
+    if (error instanceof CodecError) return undefined;
+    throw error;
+  }
+}
+
+function refusalOf({ code, detail }: ClusterError): CommitResult {
+  return { ...noResult, code, detail };
+}

@@ -1,0 +1,101 @@
+/** The log entries and the stored state of the two-phase commit. */
+import {
+  bool,
+  bytes,
+  embedded,
+  message,
+  optional,
+  repeated,
+  safeUint64,
+  safeUint64s,
+  string,
+  uint32,
+  type MessageValue,
+} from "@pyralog/chain/codec";
+
+export const partBodyWire = message("pyralog.shards.PartBody", {
+  /** A `partKind`. */
+  kind: uint32(1),
+  body: bytes(2),
+});
+export type PartBody = MessageValue<typeof partBodyWire>;
+
+export const decisionWire = message("pyralog.shards.Decision", {
+  /** Above all reservations. */
+  revision: safeUint64(1),
+  verdict: bytes(2),
+});
+export type Decision = MessageValue<typeof decisionWire>;
+
+/** A reservation names a prepared part in the whole cluster: no two shards issue one revision. */
+const voteWire = message("pyralog.shards.Vote", { reservation: safeUint64(1), vote: bytes(2) });
+export type Vote = MessageValue<typeof voteWire>;
+
+const prepareWire = message("pyralog.shards.Prepare", {
+  /** Random, and new for each attempt. A repeated prepare finds its part by it. */
+  id: safeUint64(1),
+  /** The deciding shard's id. */
+  decider: string(2),
+  part: embedded(3, partBodyWire),
+});
+export type Prepare = MessageValue<typeof prepareWire>;
+
+/** Proposed at most once without a refusal: a coordinator that gets no answer inquires. */
+const decideWire = message("pyralog.shards.Decide", {
+  id: safeUint64(1),
+  part: embedded(2, partBodyWire),
+  votes: repeated(3, voteWire),
+});
+export type Decide = MessageValue<typeof decideWire>;
+
+const finishWire = message("pyralog.shards.Finish", {
+  reservation: safeUint64(1),
+  /** Absent for an abort. */
+  decision: optional(2, decisionWire),
+  /** The decision cannot be learnt, so the part is aborted and kept for the operator. */
+  isLost: bool(3),
+});
+export type Finish = MessageValue<typeof finishWire>;
+
+const inquiryWire = message("pyralog.shards.Inquiry", {
+  id: safeUint64(1),
+  reservation: safeUint64(2),
+});
+export type Inquiry = MessageValue<typeof inquiryWire>;
+
+export const commitCommandWire = message("pyralog.shards.CommitCommand", {
+  /** Applied first, so that they can travel with any other command. */
+  finishes: repeated(1, finishWire),
+  prepare: optional(2, prepareWire),
+  decide: optional(3, decideWire),
+  /** To the decider, which aborts what it has not decided. */
+  inquiries: repeated(4, inquiryWire),
+  /** For each, its shard has finished all lower reservations that this one decides. */
+  settled: safeUint64s(5),
+});
+export type CommitCommand = MessageValue<typeof commitCommandWire>;
+
+export const commitResultWire = message("pyralog.shards.CommitResult", {
+  /** The refusal of the prepare or the decide. */
+  code: string(1),
+  detail: string(2),
+  vote: optional(3, voteWire),
+  decision: optional(4, decisionWire),
+  /** One for each inquiry. */
+  finishes: repeated(5, finishWire),
+  /** The member that answers sets these two; `detail` says why a response is absent. */
+  revision: safeUint64(6),
+  response: optional(7, message("pyralog.shards.PartResponse", { encoded: bytes(1) })),
+});
+export type CommitResult = MessageValue<typeof commitResultWire>;
+
+const rangeWire = message("pyralog.shards.LockedRange", { from: string(1), to: string(2) });
+
+export const preparedWire = message("pyralog.shards.Prepared", {
+  prepare: embedded(1, prepareWire),
+  reservation: safeUint64(2),
+  reads: repeated(3, rangeWire),
+  writes: repeated(4, rangeWire),
+  vote: bytes(5),
+});
+export type Prepared = MessageValue<typeof preparedWire>;

@@ -1,0 +1,107 @@
+/** One node's part in transactions across shards. */
+import { emptyBytes, type Work } from "@pyralog/chain/base";
+import { etcd, type Message } from "@pyralog/chain/codec";
+import { ClusterError, DeferredAnswer, storedRules, type Outcome } from "#cluster/mvcc";
+import { commitLimits, partKind, reservationEnded, SplitTxn, txnPartWire } from "#cluster/shards";
+import { hasCode } from "../../parts.ts";
+import type { ShardLinks } from "../shard-links.ts";
+import { call } from "./ask.ts";
+import type { Plan } from "./attempt.ts";
+import { Coordinator } from "./coordinator.ts";
+import { commitCallWire, progressWire } from "./messages.ts";
+import { Participant } from "./participant.ts";
+import { Recovery } from "./recovery.ts";
+
+type Request = Partial<etcd.InternalRaftRequest>;
+
+export class Transactions {
+  readonly coordinator: Coordinator;
+  readonly recovery: Recovery;
+  readonly #links: ShardLinks;
+
+  constructor(links: ShardLinks) {
+    this.#links = links;
+    this.coordinator = new Coordinator(links);
+    this.recovery = new Recovery(links);
+    const participant = new Participant(links);
+    links.handle("commit", (body) => {
+      const asked = commitCallWire.decode(body, storedRules);
+      if (asked.progressOf !== "") return this.recovery.progressOf(asked.progressOf);
+      return asked.drain ? this.recovery.drain().then(() => emptyBytes) : participant.serve(asked);
+    });
+  }
+
+  /** A transaction or a deletion, whose permissions the caller has checked. @throws ClusterError */
+  async write({ txn, deleteRange }: Request): Promise<Outcome> {
+    const { parts } = this.#links;
+    const success = [{ ...etcd.requestOpWire.empty(), requestDeleteRange: deleteRange }];
+    const whole = txn ?? { compare: [], success, failure: [] };
+    const { plan, decision, responses } = await this.coordinator.run(() => this.#plan(whole));
+    const response = await parts.inSlices(plan.split.join(decision, responses));
+    const deleted = response.responses[0]?.responseDeleteRange;
+    const answer =
+      txn === undefined && deleted !== undefined
+        ? new DeferredAnswer({
+            kind: "deleteRange",
+            ...encoderOf(etcd.deleteRangeResponseWire, deleted),
+          })
+        : new DeferredAnswer({ kind: "txn", ...encoderOf(etcd.txnResponseWire, response) });
+    return Object.assign(answer, { revision: decision.revision });
+  }
+
+  /** Waits while a prepared part locks keys of this shard's request, for a second at most. */
+  async unlocked(request: Request): Promise<void> {
+    const { parts } = this.#links;
+    const endMs = parts.monotonicMs + commitLimits.inquiryMs;
+    while (parts.member.machine.shards.commits.checkFree(request) !== undefined) {
+      if (parts.monotonicMs >= endMs || parts.isClosed) return;
+      await parts.changed(reservationEnded);
+    }
+  }
+
+  /** @throws ClusterError while another shard may need a decision that only this one has */
+  async checkRemovable(shard: etcd.Shard): Promise<void> {
+    const links = this.#links;
+    if (!links.shards.isUnified) return;
+    try {
+      await call(links, { shard: shard.id, drain: true });
+    } catch (error) {
+      if (!hasCode(error, ["REPLICA_UNREACHABLE"])) throw error;
+      for (const { id, name } of links.shards.state.map.shards) {
+        const asked = { shard: id, progressOf: shard.id };
+        if (id === shard.id || !progressWire.decode(await call(links, asked)).isWaiting) continue;
+        const remedy = `start it, or, if it is lost for good, add --force`;
+        throw new ClusterError(
+          "SHARD_BUSY",
+          `${name} awaits a decision of ${shard.name}; ${remedy}`,
+        );
+      }
+    }
+  }
+
+  async #plan(txn: etcd.TxnRequest): Promise<Plan & { readonly split: SplitTxn }> {
+    const { shards, parts } = this.#links;
+    const split = new SplitTxn((range) => shards.piecesOf(range));
+    await parts.inSlices(split.split(txn));
+    const bodies = [...split.parts].map(([shard, part]) => {
+      const body = txnPartWire.encode({ ...part, parents: split.parents });
+      return [shard, { kind: partKind.txn, body }] as const;
+    });
+    const needsResponse = split.needsResponse.bind(split);
+    return { split, parts: new Map(bodies), needsResponse };
+  }
+}
+
+function encoderOf<Response>(
+  wire: Message<Response>,
+  response: Response,
+): {
+  readonly wire: Message<Response>;
+  readonly encode: DeferredAnswer<string, Response>["encode"];
+} {
+  function* encode(header: etcd.ResponseHeader | undefined): Work<Uint8Array> {
+    yield;
+    return wire.encode({ ...response, header });
+  }
+  return { wire, encode };
+}

@@ -1,0 +1,110 @@
+import assert from "node:assert/strict";
+import { bytesFromText, createPrng } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import fc from "fast-check";
+import { isReadOnly } from "#cluster/mvcc";
+import { Site } from "../a-federation.ts";
+import { del, get, keysOf, put, threeShards } from "./three-shards.ts";
+
+const names = ["a", "b", "b1", "c", "d", "d1", "e", "f", "g"];
+
+/** Draws the same request for two stores. `revisions` are those of the writes so far. */
+function drawTxn({ prng, revisions }, depth = 0) {
+  const pick = (list) => list[prng.below(list.length)];
+  const some = (max, draw) => Array.from({ length: prng.below(max + 1) }, draw);
+  const keys = () => (prng.chance(1, 2) ? pick(names) : `${pick(names)}-${pick([...names, "h"])}`);
+  const revision = () => pick(revisions.slice(-6));
+  const rarely = (draw, otherwise) => (prng.chance(1, 8) ? draw() : otherwise);
+  const compare = () => ({
+    ...etcd.compareWire.empty(),
+    ...keysOf(keys()),
+    result: prng.below(4),
+    ...pick([
+      { target: etcd.compareTarget.version, version: BigInt(prng.below(3)) },
+      { target: etcd.compareTarget.mod, modRevision: revision() },
+      { target: etcd.compareTarget.create, createRevision: revision() },
+      { target: etcd.compareTarget.value, value: bytesFromText(String(prng.below(3))) },
+    ]),
+  });
+  const range = () =>
+    get(keys(), {
+      limit: BigInt(prng.below(4)),
+      sortOrder: prng.below(3),
+      sortTarget: prng.below(5),
+      keysOnly: prng.chance(1, 4),
+      countOnly: prng.chance(1, 8),
+      revision: rarely(revision, 0n),
+      minModRevision: rarely(revision, 0n),
+    });
+  const write = () => put(`${pick(names)}=${prng.below(3)}`, { prevKv: prng.chance(1, 3) });
+  const operation = () =>
+    pick([
+      write,
+      write,
+      write,
+      range,
+      range,
+      () => rarely(() => put(pick(names), { ignoreValue: true }), write()),
+      () => del(keys(), prng.chance(1, 2)),
+      () =>
+        depth < 2
+          ? { ...etcd.requestOpWire.empty(), requestTxn: drawTxn({ prng, revisions }, depth + 1) }
+          : range(),
+    ])();
+  return { compare: some(2, compare), success: some(4, operation), failure: some(3, operation) };
+}
+
+class Store {
+  revisions = [0n];
+
+  /** A key's revisions become positions among the writes. Headers may skip revisions. */
+  normalized(value) {
+    const positionOf = (revision) => this.revisions.findLastIndex((one) => one <= revision);
+    return JSON.parse(
+      JSON.stringify(value, (name, field) => {
+        if (name === "header") return field && positionOf(field.revision);
+        if (name.endsWith("Revision")) return this.revisions.indexOf(field);
+        if (field instanceof Uint8Array) return String.fromCodePoint(...field);
+        return typeof field === "bigint" ? String(field) : field;
+      }),
+    );
+  }
+
+  send(site, seed) {
+    const prng = createPrng(seed);
+    const txn = drawTxn({ prng, revisions: this.revisions });
+    if (isReadOnly(txn)) return Promise.resolve({});
+    const deletion = txn.success[0]?.requestDeleteRange;
+    const sent = deletion && prng.chance(1, 2) ? site.deleteRange(deletion) : site.txn(txn);
+    return sent.catch((error) => ({ code: error.code ?? assert.fail(error) }));
+  }
+}
+
+describe("transactions across shards", () => {
+  it("give the responses of one unsharded store", async () => {
+    const seeds = fc.array(fc.nat(), { minLength: 120, maxLength: 120 });
+    const property = fc.asyncProperty(seeds, (drawn) =>
+      threeShards(async (federation) => {
+        const { sites } = federation;
+        const alone = new Site(federation, "alone");
+        const [sharded, plain] = [new Store(), new Store()];
+        try {
+          for (const seed of drawn) {
+            // A client of one node, so that revisions rise.
+            const found = await sharded.send(sites[drawn[0] % 3], seed);
+            const before = alone.backend.machine.revision;
+            const wanted = await plain.send(alone, seed);
+            if (alone.backend.machine.revision > before) {
+              sharded.revisions.push(found.header?.revision);
+              plain.revisions.push(wanted.header.revision);
+            }
+            assert.deepEqual(sharded.normalized(found), plain.normalized(wanted));
+          }
+        } finally {
+          alone.stop();
+        }
+      })(),
+    );
+    await fc.assert(property, { numRuns: 4, endOnFailure: true });
+  });
+});
