@@ -25,9 +25,22 @@ const recordBytes = 64 * 1024;
 /** Clients require the file's length to be a multiple of this. */
 const fileUnit = 512;
 
+type Entries = AsyncIterable<readonly [Uint8Array, Uint8Array], void>;
+
+/** @yields the table's entries without the index, with everything applied when the first is read */
+export async function* savedEntries(state: SavedState): Entries {
+  await state.saveAll();
+  yield* state.entries();
+}
+
 /** @yields the file in pieces, with everything applied at the time of the call */
 export async function* backup(state: SavedState): AsyncGenerator<Uint8Array> {
   await state.saveAll();
+  yield* backupFile(state.entries());
+}
+
+/** @yields the file in pieces */
+export async function* backupFile(entries: Entries): AsyncGenerator<Uint8Array> {
   let size = backupMagic.length;
   yield backupMagic;
   const frame = (record: Uint8Array): Uint8Array => {
@@ -35,7 +48,7 @@ export async function* backup(state: SavedState): AsyncGenerator<Uint8Array> {
     return concatBytes([bigEndian(BigInt(record.length), lengthBytes), record]);
   };
   let [keys, values, bytes]: [Uint8Array[], Uint8Array[], number] = [[], [], 0];
-  for await (const [key, value] of state.entries()) {
+  for await (const [key, value] of entries) {
     keys.push(key);
     values.push(value);
     bytes += key.length + value.length;

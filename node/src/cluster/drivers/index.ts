@@ -1,6 +1,6 @@
 /** A cluster member's drivers. They use only ports, so the simulator runs them unchanged. */
 export { isLoopback, isWildcard, type OwnAddresses } from "./membership/address-to-record.ts";
-export { backup, type BackupSource } from "./backup.ts";
+export { backup, backupFile, type BackupSource } from "./backup.ts";
 export { BlockedWrites, isHeld } from "./blocked-writes.ts";
 export { fencePath } from "./membership/fence.ts";
 export type { Follower, FollowerParts } from "./follower.ts";
@@ -10,6 +10,13 @@ export { loadMembership, membershipFileName, type HomeDisk } from "./membership/
 export { openMember, type ClusterMember } from "./member.ts";
 export { Proposals, type Answer } from "./proposals.ts";
 export { BackupError, loadReplaced, restoreState, unpackState, type Replaced } from "./restore.ts";
-export { aboutWire, lineageOf, SavedState, type About, type EntryObserver } from "./saved-state.ts";
+export {
+  aboutKey,
+  aboutWire,
+  lineageOf,
+  SavedState,
+  type About,
+  type EntryObserver,
+} from "./saved-state.ts";
 export type { SpaceLimits } from "./space-watch.ts";
 export { quotaLimits, quotaOf } from "./space-watch.ts";

@@ -18,7 +18,7 @@ import { none } from "#cluster/raft";
 import { GroupTable, RaftLog } from "#cluster/stores";
 import { Applier } from "./applier.ts";
 import { asClusterError } from "./as-cluster-error.ts";
-import { backup, type BackupSource } from "./backup.ts";
+import { savedEntries, backup, type BackupSource } from "./backup.ts";
 import type { Follower, FollowerParts } from "./follower.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { loadFence } from "./membership/fence.ts";
@@ -320,6 +320,10 @@ export class ClusterMember implements ClusterBackend {
 
   snapshot(): AsyncIterable<Uint8Array> {
     return backup(this.#state);
+  }
+
+  savedEntries(): ReturnType<typeof savedEntries> {
+    return savedEntries(this.#state);
   }
 
   async #proposeToPartition(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {

@@ -15,7 +15,7 @@ import {
   tableKeyBytesMax,
   type TableState,
 } from "#cluster/mvcc";
-import { replicasRestoredNote } from "#cluster/replicas";
+import { replicaLimits, replicasRestoredNote, shardStateKey } from "#cluster/replicas";
 import type { Clock, Entropy, Table, TableWrite } from "#ports";
 import { GroupTable } from "#cluster/stores";
 import { backupMagic, lengthBytes, recordWire } from "./backup.ts";
@@ -38,7 +38,7 @@ const batchBytes = 4 * 1024 * 1024;
 /** Far above any real record. A damaged length must not fill memory before the hash is known. */
 const recordBytesMax = 512 * 1024 * 1024;
 const formerMembersMax = 32;
-const unseenRevisionsMax = 2 ** 32;
+const unseenWritesMax = 2 ** 32;
 
 /** A home directory's record of the cluster that it belonged to before the restore. */
 export interface Replaced {
@@ -74,6 +74,8 @@ export interface Restored {
   /** The other former members, split by whether they will be fenced. */
   readonly fenced: readonly string[];
   readonly unfenced: readonly string[];
+  /** The former shards whose keys the backup held too. */
+  readonly mergedShards: readonly string[];
 }
 
 export async function restoreState(parts: RestoreParts): Promise<Restored> {
@@ -96,7 +98,9 @@ export async function restoreState(parts: RestoreParts): Promise<Restored> {
   };
   const { ids, notes } = reservedIdsFromEntry(table.reader().getSync(reservedIdsKey));
   ids.raiseEpoch(parts.idEpochMin);
-  const state = bumped(stateIn(table), parts);
+  const { mergedShards } = about;
+  const isSharded = mergedShards.length > 0 || table.reader().getSync(shardStateKey) !== undefined;
+  const state = bumped(stateIn(table), { ...parts, isSharded });
   await table.write([
     { key: aboutKey, value: aboutWire.encode(own) },
     { key: stateKey, value: encodeState(state) },
@@ -104,7 +108,8 @@ export async function restoreState(parts: RestoreParts): Promise<Restored> {
     ...(file === undefined ? [] : [restoredNote, replicasRestoredNote]),
     ...notes.takeWrites(),
   ]);
-  return { idEpoch: ids.epoch, revision: state.revision, fenced: restore.formerPeerUrls, unfenced };
+  const fenced = restore.formerPeerUrls;
+  return { idEpoch: ids.epoch, revision: state.revision, fenced, unfenced, mergedShards };
 }
 
 /** Reads the previous cluster from a member's table; undefined if the table is empty. */
@@ -197,7 +202,9 @@ function stateIn(table: GroupTable): TableState {
   return saved === undefined ? empty : decodeState(saved);
 }
 
-function bumped(state: TableState, parts: RestoreParts): TableState {
+type BumpParts = RestoreParts & { readonly isSharded: boolean };
+
+function bumped(state: TableState, parts: BumpParts): TableState {
   const revision = revisionAfter(state.revision, parts);
   if (parts.markCompacted === true)
     return { ...state, revision, compactRevision: revision, gaps: [] };
@@ -207,17 +214,20 @@ function bumped(state: TableState, parts: RestoreParts): TableState {
 
 /**
  * Nothing records the revisions that were issued after the backup, or by an earlier restore of it.
- * The time in microseconds is above them all, since no cluster writes that fast. Only a moved
- * prefix takes revisions ahead of the clock; then as many are skipped as a move skips.
+ * The time in microseconds is above them all, since no cluster writes that fast. A moved
+ * prefix, or shards with their gaps, can take revisions ahead of the clock; then as many are
+ * skipped as 2^32 writes use.
  */
 function revisionAfter(
   saved: number,
-  { replaced = [], bumpRevision, revisionReached = 0, clock }: RestoreParts,
+  { replaced = [], bumpRevision, revisionReached = 0, clock, isSharded }: BumpParts,
 ): number {
   if (bumpRevision === 0) return saved;
   const known = Math.max(saved, revisionReached, ...replaced.map(({ revision }) => revision));
   const microseconds = Number(clock.now() / 1_000n);
-  return (known < microseconds ? microseconds : known + unseenRevisionsMax) + (bumpRevision ?? 0);
+  const unsharded = known < microseconds ? microseconds : known + unseenWritesMax;
+  const sharded = Math.max(microseconds, known + unseenWritesMax * replicaLimits.shardsMax);
+  return (isSharded ? sharded : unsharded) + (bumpRevision ?? 0);
 }
 
 async function* recordsOf(

@@ -57,6 +57,8 @@ export const aboutWire = message("pyralog.cluster.v1.About", {
   /** The most recent restore in this cluster's history. */
   restore: optional(7, restoreWire),
   admissions: repeated(8, admissionWire),
+  /** Only in a snapshot of all shards: the names of those besides the root. */
+  mergedShards: strings(9),
 });
 export type About = MessageValue<typeof aboutWire>;
 
@@ -211,7 +213,7 @@ export class SavedState {
     const { table } = this.partitions;
     const members = this.members.list();
     const admissions = [...this.admissions].map(([member, index]) => ({ member, index }));
-    const origin = { clusterId, restore, admissions };
+    const origin = { clusterId, restore, admissions, mergedShards: [] };
     const about = { ...place, confState, members, partitions: table, ...origin };
     this.replayBytes = 0;
     const { level } = this.machine.features;

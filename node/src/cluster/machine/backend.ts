@@ -41,6 +41,8 @@ export interface ClusterBackend {
    * 512, so it is padded with zeros, and a reader must detect the real end.
    */
   snapshot(): AsyncIterable<Uint8Array>;
+  /** The same as table entries in key order, for a snapshot of all shards. */
+  savedEntries?(): AsyncIterable<readonly [Uint8Array, Uint8Array], void>;
   /** Absent if the cluster cannot be partitioned. */
   readonly partitions?: PartitionControl;
   /** The feature levels of the members' releases, where the cluster has a list of members. */

@@ -164,7 +164,11 @@ const refusals = {
   SHARDS_SPANNED: refusal(failedPrecondition, "shard: the request spans several shards"),
   SNAPSHOT_PARTIAL: refusal(
     failedPrecondition,
-    "shard: a snapshot holds one shard; run pyralogd backup on a node of each. It would lack",
+    "shard: upgrade all shards, or run pyralogd backup on a node of each. The snapshot would lack",
+  ),
+  SNAPSHOT_INTERRUPTED: refusal(
+    unavailable,
+    "shard: the snapshot was interrupted; take it again. It lost its connection to",
   ),
   SHARD_NOT_ROOT: refusal(failedPrecondition, "shard: users and roles are copied from the root"),
   SHARD_UNLISTED: refusal(

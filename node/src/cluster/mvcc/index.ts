@@ -42,7 +42,7 @@ export {
   releaseLevel,
   storedRules,
 } from "./log-entry.ts";
-export { Lessor, type LeaseKeys } from "./lessor.ts";
+export { endedLeaseNote, leaseFromNoteKey, Lessor, type LeaseKeys } from "./lessor.ts";
 export { Notes, type MachineStore } from "./machine-store.ts";
 export type { Answer, AuthResponse, Outcome } from "./outcome.ts";
 export { cacheBytesDefault, PageCache } from "./pages/page-cache.ts";
@@ -61,6 +61,7 @@ export { createSavedFilter } from "./saved-entries.ts";
 export { DeferredAnswer, SnapshotReads } from "./snapshot-reads.ts";
 export { sortInSteps } from "./sort-in-steps.ts";
 export { SortedEntries } from "./sorted-entries.ts";
+export { StoredRecord } from "./stored-record.ts";
 export { rangeUnder, sortable, StoredMap } from "./stored-map/stored-map.ts";
 export {
   changeLogKeys,

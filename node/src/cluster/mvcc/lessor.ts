@@ -8,6 +8,7 @@ import { ClusterError } from "./errors.ts";
 import { endless, type KeyRange } from "./key-range.ts";
 import { featureLevel } from "./log-entry.ts";
 import type { Notes } from "./machine-store.ts";
+import { kindOfEntry, noteFromKey, noteKey } from "./table-keys.ts";
 import { rangeUnder, type StoredMap } from "./stored-map/stored-map.ts";
 
 export type LeaseKeys = Pick<Lessor, "firstKey">;
@@ -37,6 +38,18 @@ const leaseWire = message("leasepb.Lease", {
 const byKey = "k";
 const byLease = "l";
 const folderOf = (id: bigint): string => `${byLease}${id}/`;
+
+/** The id of the lease that a table entry holds, if it holds one. */
+export function leaseFromNoteKey(key: Uint8Array): bigint | undefined {
+  const name = kindOfEntry(key) === "note" ? noteFromKey(key) : "";
+  return name.startsWith(prefix) ? BigInt(name.slice(prefix.length)) : undefined;
+}
+
+/** The table entry of a lease that is about to expire. */
+export function endedLeaseNote(id: bigint): readonly [Uint8Array, Uint8Array] {
+  const lease = { id, ttl: 1n, remainingTtl: 0n, grantedAt: 0 };
+  return [noteKey(prefix + String(id)), leaseWire.encode(lease)];
+}
 
 export class Lessor {
   readonly #store: Notes;

@@ -26,6 +26,11 @@ export class StoredRecord {
     this.key = { bytes: block, view: undefined, start: 0, end: 0 };
   }
 
+  /** The offset after the record. */
+  get end(): number {
+    return this.#at;
+  }
+
   get value(): Uint8Array {
     return this.#block.subarray(this.#valueStart, this.#valueEnd);
   }

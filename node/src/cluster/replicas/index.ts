@@ -47,3 +47,4 @@ export type { Route } from "./routes.ts";
 export { describeShard, isReservedForRoot, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";
+export { shardStateKey } from "./shard-commands.ts";

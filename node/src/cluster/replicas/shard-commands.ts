@@ -4,7 +4,14 @@
  */
 import { emptyBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, deleteKey, endless, featureLevel, type KeyRange } from "#cluster/mvcc";
+import {
+  ClusterError,
+  deleteKey,
+  endless,
+  featureLevel,
+  noteKey,
+  type KeyRange,
+} from "#cluster/mvcc";
 import { configureWire, type Configure, type ShardCommand } from "./commands.ts";
 import { configure, remove } from "./configure.ts";
 import { eachKey, type Context } from "./context.ts";
@@ -16,6 +23,7 @@ import { Shards, shardStateWire, type ShardState } from "./shards.ts";
 type Refusal = ClusterError | undefined;
 
 const shardStateName = "shards/state";
+export const shardStateKey: Uint8Array = noteKey(shardStateName);
 /** Only the cluster's own quota limits a move. */
 const quotaBytes = 2 ** 50;
 

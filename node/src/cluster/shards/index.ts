@@ -21,6 +21,13 @@ export {
 export { partKind, type Locks } from "./commit/part.ts";
 export { SplitTxn } from "./commit/split-txn.ts";
 export { txnPartWire } from "./commit/txn-messages.ts";
+export {
+  isRootEntry,
+  isWholeKeySpace,
+  MergedTable,
+  ShardShare,
+  type TableEntry,
+} from "./backup/merged-table.ts";
 export { reservationEnded, type Reservations } from "./reservations.ts";
 export { ShardMachine } from "./shard-machine.ts";
 export type { ShardTopic } from "./shard-part.ts";

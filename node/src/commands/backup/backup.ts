@@ -16,6 +16,7 @@ import {
 } from "#config";
 import type { ClusterAccess } from "../cluster/ask-cluster.ts";
 import { hasChainData } from "../has-started.ts";
+import { addAllShards } from "./all-shards.ts";
 import * as layout from "./layout.ts";
 import { saveServedRecords, saveStoredRecords, type SavedRecords } from "./save-records.ts";
 
@@ -24,6 +25,7 @@ export interface BackupOptions extends ClusterAccess {
   readonly chain?: boolean | undefined;
   /** Replaces the setting `backup.recipients`. */
   readonly recipient?: readonly string[] | undefined;
+  readonly allShards?: boolean | undefined;
   readonly json?: boolean | undefined;
 }
 
@@ -36,6 +38,7 @@ interface Run extends BackupOptions {
 }
 
 const decisionMsMax = 3_000;
+const allShards = "all shards";
 
 /** The file appears whole or not at all. @throws ConfigError, CommandError */
 export async function backup(options: BackupOptions): Promise<string> {
@@ -72,7 +75,8 @@ function describe(
   made: Awaited<ReturnType<typeof gather>> & { readonly written: { readonly bytes: number } },
 ): string {
   const { contents, records, written } = made;
-  const { otherShards: shardsLeftOut = [], revision } = records ?? {};
+  const { otherShards = [], revision } = records ?? {};
+  const shardsLeftOut = contents.includes(allShards) ? [] : otherShards;
   const isEncrypted = recipients.length > 0;
   const sharded = shardsLeftOut.length === 0 ? undefined : { shardsLeftOut };
   const facts = {
@@ -134,12 +138,14 @@ async function gather(
     await pinned.add("data/sign-record", signRecord);
   }
   const records = await addRecords(run);
+  const hasAllShards = records !== undefined && (await addShards(run, records));
   const hasChain = chain && hasChainData(run.home);
   if (hasChain) await addChain(run, heightSigned(signRecord));
   const contents = [
     "keys",
     "configuration",
     ...(records === undefined ? [] : ["records"]),
+    ...(hasAllShards ? [allShards] : []),
     ...(hasChain ? ["chain"] : []),
   ];
   return { contents, records };
@@ -158,6 +164,19 @@ async function addRecords(run: Run): Promise<SavedRecords | undefined> {
       : await saveStoredRecords({ home, scratch: join(scratch, "cluster") }, file);
   await run.pinned.add(layout.recordsName, file);
   return saved;
+}
+
+async function addShards(run: Run, records: SavedRecords): Promise<boolean> {
+  const isServed = run.running && (run.endpoint ?? run.config.cluster.listen) !== undefined;
+  if (!isServed && run.allShards === true && records.otherShards.length > 0) {
+    const message = "--all-shards reads them through this node's data port; start the node";
+    throw new CommandError({ code: "CLUSTER_UNREACHABLE", message });
+  }
+  const file = join(run.scratch, layout.allShardsName);
+  const wanted = { access: run, file, records, allShards: run.allShards };
+  if (!isServed || !(await addAllShards(wanted))) return false;
+  await run.pinned.add(layout.allShardsName, file);
+  return true;
 }
 
 async function addChain({ config, running, pinned }: Run, signed: bigint): Promise<void> {

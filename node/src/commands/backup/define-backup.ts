@@ -24,6 +24,11 @@ export function defineBackup(program: Command, shell: Shell): void {
   const parent = atDataPort(program.command("backup <file>"))
     .description("save records, keys, configuration and chain of a running or stopped node")
     .option("--no-chain", "leave out blocks and chain state, which peers can supply")
+    .option(
+      "--all-shards",
+      "also save all shards at one revision (default on the root, if all run)",
+    )
+    .option("--no-all-shards", "save only the shard of this node")
     .option("--recipient <age1…>", "encrypt to this key (default: backup.recipients)", collect)
     .option(...jsonFlag)
     .action(saveFile);
@@ -55,6 +60,7 @@ export function defineBackup(program: Command, shell: Shell): void {
   withStoreFlags(withPointFlags(withRestoreFlags(program.command("restore <file-or-url>"))))
     .description("make a home from a backup file or a continuous backup, with signing off")
     .option("--replace", "replace an existing home's records, and a file's configuration too")
+    .option("--all-shards", "restore the keys of all shards, into one cluster without shards")
     .option(...jsonFlag)
     .action(async (file: string, own: RestoreHomeOptions) => {
       const { restore } = await import("./restore.ts");

@@ -6,7 +6,7 @@ import { checkFiles, clusterIdOf, filesOf, historyOf, loadCatalog, planRestore }
 import { textFromWindow, type Plan, type Reader, type Timeline } from "#backup";
 import { CommandError, createHome, createNodeKey, createValidatorKey } from "#config";
 import { restoreRecords } from "../cluster/restore.ts";
-import { recordsName } from "./layout.ts";
+import { allShardsName, recordsName } from "./layout.ts";
 import { isStoreUrl, refuseStoreFlags, targetOf, withReader } from "./store-access.ts";
 import type { StoreFlags } from "./store-access.ts";
 import { unpackFile } from "./unpack-file.ts";
@@ -118,15 +118,17 @@ async function verifyFile(
   refuseStoreFlags(options, file);
   await unpackFile({ ...options, file }, into);
   const records = existsSync(join(into, recordsName));
-  if (records) await restoreInto(into);
+  for (const name of [recordsName, allShardsName]) {
+    if (existsSync(join(into, name))) await restoreInto(into, name);
+  }
   if (json === true) return JSON.stringify({ ok: true, file, records });
   return `${file} matches its checksum${records ? ", and its records restore" : ""}`;
 }
 
 /** The temporary home has keys of its own, and is never started. */
-async function restoreInto(directory: string): Promise<void> {
-  const home = join(directory, "home");
+async function restoreInto(directory: string, name: string = recordsName): Promise<void> {
+  const home = join(directory, `home-of-${name}`);
   const keys = { nodeKey: createNodeKey(), validatorKey: createValidatorKey() };
   await createHome({ home, ...keys, genesis: undefined, settings: { mode: "single" } });
-  await restoreRecords({ home, file: join(directory, recordsName), fence: false });
+  await restoreRecords({ home, file: join(directory, name), fence: false });
 }

@@ -7,6 +7,8 @@ import { PortError } from "#ports";
 
 /** In the format of `etcdctl snapshot save`. */
 export const recordsName = "records.db";
+/** The same with the keys of all shards. */
+export const allShardsName = "all-shards.db";
 /** In copy order: start-up repairs tables that are behind chain.db, but not ones ahead of it. */
 export const chainTables = ["index.db", "application.db", "chain.db"] as const;
 export const walName = "wal";

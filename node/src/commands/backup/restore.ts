@@ -32,6 +32,7 @@ import { hasStarted } from "../has-started.ts";
 import { shellLine } from "../shell-line.ts";
 import { restoreSigning } from "../validator/restore-signing.ts";
 import * as layout from "./layout.ts";
+import { allShardsNotice, chooseAllShards } from "./all-shards.ts";
 import { installChain } from "./restore-chain.ts";
 import { isStoreUrl, refuseStoreFlags, type StoreFlags } from "./store-access.ts";
 import { unpackFile } from "./unpack-file.ts";
@@ -40,6 +41,7 @@ import { unpackPoint, type UnpackedPoint } from "./unpack-point.ts";
 /** `replace` allows a home that is not empty. */
 export interface RestoreHomeOptions extends RestoreOptions, StoreFlags {
   readonly json?: boolean | undefined;
+  readonly allShards?: boolean | undefined;
 }
 
 interface Homes {
@@ -78,6 +80,7 @@ export async function restore(options: RestoreHomeOptions): Promise<string> {
     const point = isPoint ? await unpackPoint(options, { into, keepsConfig }) : undefined;
     if (!isPoint) await unpackFile(options, into);
     if (!keepsConfig) refuseMismatch({ own, saved }, file);
+    if (options.allShards === true) chooseAllShards(saved.home, file);
     return await install({ own, saved }, { ...options, point });
   } finally {
     fs.rmSync(saved.home, { recursive: true, force: true });
@@ -168,6 +171,7 @@ async function install(
     ...movedNotice("configuration", previous),
     ...movedNotice("chain data", previousChain),
     ...identity,
+    ...allShardsNotice(saved.home),
     ...absentFiles.map(([key, path]) => `before you start it, provide ${path}, which ${key} names`),
   ];
   const held = lines.find((line) => line.startsWith("signing is off")) ?? signing;
@@ -206,8 +210,9 @@ function movedNotice(what: string, path: string | undefined): readonly string[] 
   return path === undefined ? [] : [`the previous ${what} is in ${path}`];
 }
 
-function factsOf({ idEpoch, revision, previous }: NewCluster): object {
-  return { idEpoch, revision: String(revision), previousRecords: previous };
+function factsOf({ idEpoch, revision, previous, mergedShards }: NewCluster): object {
+  const merged = mergedShards.length > 0 && { mergedShards };
+  return { idEpoch, revision: String(revision), previousRecords: previous, ...merged };
 }
 
 /** Returns a notice for the operator if the restore replaces the home's node key. */

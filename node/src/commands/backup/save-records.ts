@@ -9,7 +9,7 @@ import { CommandError } from "#config";
 import { askCluster, type ClusterAccess } from "../cluster/ask-cluster.ts";
 import { withStoredMember } from "../cluster/stored-member.ts";
 import { showNodeId } from "../show-node-id.ts";
-import { askOtherShards, otherShardsIn } from "./other-shards.ts";
+import { askOtherShards, otherShardsIn, type OtherShards } from "./other-shards.ts";
 
 const statusMethod = {
   path: "/etcdserverpb.Maintenance/Status",
@@ -22,10 +22,9 @@ const snapshotMethod = {
   response: etcd.snapshotResponseWire,
 };
 
-export interface SavedRecords {
+export interface SavedRecords extends OtherShards {
   /** The records are from this revision, or a later one if the node runs. */
   readonly revision: bigint;
-  readonly otherShards: readonly string[];
 }
 
 /** @throws CommandError as `askCluster` */
@@ -45,7 +44,19 @@ export function saveServedRecords(access: ClusterAccess, file: string): Promise<
         });
       }
       await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
-      return { revision: header?.revision ?? 0n, otherShards: await askOtherShards(client) };
+      return { revision: header?.revision ?? 0n, ...(await askOtherShards(client)) };
+    } finally {
+      client.close();
+    }
+  });
+}
+
+/** @throws CommandError as `askCluster` */
+export function saveAllShards(access: ClusterAccess, file: string): Promise<void> {
+  return askCluster({ ...access, instead: () => "back it up with etcdctl" }, async (server) => {
+    const client = new GrpcClient(server);
+    try {
+      await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
     } finally {
       client.close();
     }
@@ -69,6 +80,6 @@ export function saveStoredRecords(
     }
     await writeFile(file, withHash(member.snapshot()), { mode: 0o600 });
     const { revision, replicas } = member.machine;
-    return { revision: BigInt(revision), otherShards: otherShardsIn(replicas.routes.shards.state) };
+    return { revision: BigInt(revision), ...otherShardsIn(replicas.routes.shards.state) };
   });
 }

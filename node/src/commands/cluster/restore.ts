@@ -93,6 +93,10 @@ export function textFromRestored(made: NewCluster, { home, file }: RestoreOption
       ? undefined
       : `the backup's members ${nodesIn(unfenced)} are not fenced; if this cluster replaces ` +
         "theirs, stop them, or restore again with --replace --fence",
+    made.mergedShards.length === 0
+      ? undefined
+      : `it holds the keys of all shards, and has no shards. Stop ${made.mergedShards.join(", ")}, ` +
+        "which still take writes; to spread the keys again, add new shards and run `shard balance`",
     made.previous === undefined ? undefined : `the previous records are in ${made.previous}`,
     `its revisions go on after ${made.revision}`,
     made.signing,

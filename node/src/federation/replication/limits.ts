@@ -40,6 +40,9 @@ export const linkLimits = Object.freeze({
   moveFailingMsMax: 60_000,
   /** A shard waits this long for the root to finish a move that an operator requested. */
   moveMsMax: 24 * 3_600_000,
+  /** Tables that a member keeps open for snapshots of all shards, and how long without a read. */
+  snapshotStreamsMax: 8,
+  snapshotIdleMsMax: 120_000,
   /** `shard balance` counts writes for at most this long. */
   sampleMsMax: 20_000,
   /** For repairs: subranges per differing range, and the size at which a range is sent whole. */

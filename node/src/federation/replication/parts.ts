@@ -20,7 +20,7 @@ export interface ReplicatorParts {
     ClusterBackend,
     "machine" | "propose" | "readBarrier" | "status" | "header"
   > &
-    Partial<Pick<ClusterBackend, "members" | "allocateIds">>;
+    Partial<Pick<ClusterBackend, "members" | "allocateIds" | "savedEntries">>;
   /** Resolves once the cluster has an identity. */
   readonly network: Promise<ClusterNetwork>;
   readonly clock: Clock;

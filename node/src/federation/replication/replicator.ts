@@ -19,6 +19,8 @@ import { linkLimits } from "./limits.ts";
 import { hasCode, isExpected, Parts, type ReplicatorParts } from "./parts.ts";
 import { RemoteWatcher } from "./remote-watcher.ts";
 import { servePeer } from "./serve-peer.ts";
+import { SnapshotStreams } from "./shards/backup/snapshot-streams.ts";
+import { wholeSnapshot } from "./shards/backup/whole-snapshot.ts";
 import { Sharding } from "./shards/sharding.ts";
 import { SharedTables } from "./shared-tables.ts";
 import { subscribe } from "./subscriber.ts";
@@ -42,6 +44,7 @@ export class Replicator {
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #forwarder: Forwarder;
+  readonly #snapshotStreams: SnapshotStreams;
   readonly #subscribed = new Set<Link>();
   /** When this member first saw each count of `preparations`. */
   readonly #prepared = new WeakMap<Replica, { readonly count: number; readonly atMs: number }>();
@@ -60,6 +63,7 @@ export class Replicator {
     this.sharding = sharding;
     const tables = new SharedTables({ parts, calls: this.#calls, sharding });
     this.tables = tables;
+    this.#snapshotStreams = new SnapshotStreams(sharding.links);
     parts.spawn(
       given.network.then((network) =>
         network.accept((stream) => parts.spawn(servePeer(parts, { stream, sharding, tables }))),
@@ -77,6 +81,7 @@ export class Replicator {
     this.#parts.isClosed = true;
     this.#cancelTick();
     this.#calls.close();
+    this.#snapshotStreams.close();
     this.#parts.wakeAll();
   }
 
@@ -115,6 +120,11 @@ export class Replicator {
     const watcher = new RemoteWatcher({ parts: this.#parts, calls: this.#calls, request, wake });
     await this.#routed({ request: { range }, access: "read" }, () => watcher.open());
     return watcher;
+  }
+
+  /** The shards must be unified. */
+  snapshotOfAllShards(): AsyncIterable<Uint8Array> {
+    return wholeSnapshot(this.sharding.links);
   }
 
   /** Changes a counter or a set, as the user that the header names. @throws ClusterError */
@@ -210,6 +220,7 @@ export class Replicator {
     if (parts.replicas.isAlone || !parts.isLeader) this.#leadingSinceMs = undefined;
     else this.#lead();
     this.sharding.tick();
+    this.#snapshotStreams.tick();
     this.#cancelTick = parts.given.timers.after(linkLimits.tickMs, () => this.#tick());
   }
 

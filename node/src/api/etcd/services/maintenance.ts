@@ -113,6 +113,18 @@ function statusOf(handler: ClusterHandler): etcd.StatusResponse {
   };
 }
 
+function snapshotOf(
+  { backend, replicator }: ClusterHandler,
+  { isOneShard }: { readonly isOneShard: boolean },
+): AsyncIterable<Uint8Array> {
+  const { shards } = backend.machine.replicas.routes;
+  if (isOneShard) return backend.snapshot();
+  const isSplit = shards.isUnified && shards.state.map.shards.length > 1;
+  if (isSplit && replicator !== undefined) return replicator.snapshotOfAllShards();
+  refuse(shards.checkSnapshot());
+  return backend.snapshot();
+}
+
 /** The data, zeros up to the next whole unit, and the SHA-256 of both. */
 async function sendSnapshot(
   handler: ClusterHandler,
@@ -120,15 +132,13 @@ async function sendSnapshot(
 ): Promise<void> {
   await call.receive();
   handler.assertAdministrator(call);
-  if (call.header(oneShardHeader) !== "true") {
-    refuse(handler.backend.machine.replicas.routes.shards.checkSnapshot());
-  }
+  const file = snapshotOf(handler, { isOneShard: call.header(oneShardHeader) === "true" });
   const hash = createHash("sha256");
   // The remaining size is unknown until everything has been read.
   const send = (blob: Uint8Array): Promise<void> =>
     call.send({ header: undefined, remainingBytes: 0n, blob, version: versions.storage });
   let length = 0;
-  for await (const chunk of handler.backend.snapshot()) {
+  for await (const chunk of file) {
     length += chunk.length;
     hash.update(chunk);
     await send(chunk);
