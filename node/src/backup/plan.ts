@@ -17,6 +17,8 @@ export interface Plan {
   readonly latest: Head;
   readonly snapshot: Snapshot;
   readonly links: readonly Link[];
+  /** The segments after those, in which a shard finds the outcomes of prepared transactions. */
+  readonly laterLinks: readonly Link[];
 }
 
 export interface Wanted {
@@ -50,7 +52,15 @@ export function planRestore(catalog: readonly History[], wanted: Wanted): Plan {
   const last = later.findIndex((link) => link.kind === "present" && isPast(link.segment, target));
   const links = last < 0 ? later : later.slice(0, last + 1);
   const latest = defined(history.at(-1), "a history has a timeline").head;
-  return { target, history, timeline, latest, snapshot, links };
+  return {
+    target,
+    history,
+    timeline,
+    latest,
+    snapshot,
+    links,
+    laterLinks: later.slice(links.length),
+  };
 }
 
 /** @throws CommandError `POINT_UNAVAILABLE` */

@@ -9,6 +9,7 @@ import { CommandError } from "#config";
 import type { Clock, Entropy, Log, Table, Timers } from "#ports";
 import type { Link } from "./catalog.ts";
 import { changesIn, type Change } from "./changes.ts";
+import { commonRevisionOf, outcomesIn } from "./common-revision.ts";
 import type { Check } from "./format.ts";
 import type { Plan } from "./plan.ts";
 import { badFile, readAhead, readSegment, useFile } from "./read-files.ts";
@@ -27,6 +28,8 @@ export interface Replayed {
   readonly state: SavedState;
   /** The hashes of the live cluster that the replayed records were found to have. */
   readonly compared: readonly Check[];
+  /** The last revision whose writes it has. */
+  readonly revision: number;
 }
 
 const noRequest = etcd.internalRaftRequestWire.empty();
@@ -64,11 +67,16 @@ export async function replay(plan: Plan, parts: ReplayParts): Promise<Replayed> 
     progress?.({ what: "applying the changes", done: ++done, total: links.length });
     if (run.isAtTarget) break;
   }
-  run.refuseOtherRevision();
+  for (const link of [...links.slice(done), ...plan.laterLinks]) {
+    if (!run.lacksOutcomes) break;
+    if (link.kind === "missing") throw badFile(store, { path: link.path, problem: "is missing" });
+    await run.apply(await read(link));
+  }
+  const revision = run.end();
   state.members = new Members(latest.about.members);
   state.clusterId = latest.about.clusterId;
   state.restore = latest.about.restore;
-  return { state, compared: run.compared };
+  return { state, compared: run.compared, revision };
 }
 
 /** Adds to the error of a damaged segment the last time that does not need it. */
@@ -89,6 +97,8 @@ class Replay {
   readonly #parts: ReplayParts;
   readonly #state: SavedState;
   #revisionBefore: number;
+  /** Set if an entry whose revision was not recorded has passed a common revision. */
+  #hasOvershot = false;
 
   constructor(all: {
     readonly plan: Plan;
@@ -103,25 +113,48 @@ class Replay {
 
   async apply(segment: ReadSegment): Promise<void> {
     const state = this.#state;
-    const { machine } = state;
-    this.#compare(segment);
+    if (!this.isAtTarget) this.#compare(segment);
     for (const change of changesIn(segment.changes)) {
       if (change.index <= state.place.index) continue;
-      this.isAtTarget = this.#isAfterTarget(change);
-      if (this.isAtTarget) return;
-      if (change.index !== state.place.index + 1) {
-        throw this.#differs(segment, `it does not follow entry ${state.place.index}`);
-      }
-      for (const work = this.#applyChange(change); work.next().done !== true;) {
-        if (machine.storage.isBacklogged) await state.relieve();
-      }
-      if (change.revision > 0 && change.revision !== machine.revision) {
-        const revisions = `${machine.revision}, where the cluster had ${change.revision}`;
-        throw this.#differs(segment, `entry ${change.index} gives revision ${revisions}`);
-      }
-      if (change.term > 0) this.#compare(segment);
-      await this.#tidy();
+      this.isAtTarget ||= this.#isAfterTarget(change);
+      if (!this.isAtTarget) await this.#applyNext(change, segment);
+      else if (this.lacksOutcomes) this.#applyOutcomes(change);
+      else return;
     }
+  }
+
+  /** Whether a shard at its target has transactions that are prepared and not finished. */
+  get lacksOutcomes(): boolean {
+    const { prepared } = this.#state.machine.shards.commits;
+    return this.#commonRevision !== undefined && prepared.size > 0;
+  }
+
+  get #commonRevision(): number | undefined {
+    return commonRevisionOf(this.#state.machine, this.#plan.target);
+  }
+
+  #applyOutcomes(change: Change): void {
+    const request = outcomesIn(change, this.#commonRevision ?? 0);
+    if (request !== undefined)
+      finish(this.#state.machine.applyBefore({ ...noRequest, ...request }));
+  }
+
+  async #applyNext(change: Change, segment: ReadSegment): Promise<void> {
+    const state = this.#state;
+    const { machine } = state;
+    if (change.index !== state.place.index + 1) {
+      throw this.#differs(segment, `it does not follow entry ${state.place.index}`);
+    }
+    for (const work = this.#applyChange(change); work.next().done !== true;) {
+      if (machine.storage.isBacklogged) await state.relieve();
+    }
+    if (change.revision > 0 && change.revision !== machine.revision) {
+      const revisions = `${machine.revision}, where the cluster had ${change.revision}`;
+      throw this.#differs(segment, `entry ${change.index} gives revision ${revisions}`);
+    }
+    this.#hasOvershot = machine.revision > (this.#commonRevision ?? machine.revision);
+    if (change.term > 0) this.#compare(segment);
+    await this.#tidy();
   }
 
   /** Bounds memory as a member's checkpoints and reclaimer do. */
@@ -133,10 +166,16 @@ class Replay {
     } while (!machine.isClean && machine.clean(cleanedPerStep));
   }
 
-  refuseOtherRevision(): void {
+  /** Returns the revision that was reached. @throws CommandError if it is not the target */
+  end(): number {
     const { target } = this.#plan;
-    const { revision } = this.#state.machine;
-    if (target.kind !== "revision" || revision === target.revision) return;
+    const { machine } = this.#state;
+    const { revision } = machine;
+    if (target.kind !== "revision" || revision === target.revision) return revision;
+    if (this.#commonRevision !== undefined && !this.#hasOvershot) {
+      finish(machine.applyBefore({ ...noRequest, revisionFloor: target.revision }));
+      return target.revision;
+    }
     throw new CommandError({
       code: "POINT_UNAVAILABLE",
       message:
@@ -145,9 +184,10 @@ class Replay {
     });
   }
 
-  #isAfterTarget({ timeMs, index }: Change): boolean {
+  #isAfterTarget({ timeMs, index, revision }: Change): boolean {
     const { target, snapshot } = this.#plan;
     if (target.kind === "time") return timeMs > target.timeMs && index > snapshot.index;
+    if (revision > (this.#commonRevision ?? revision)) return true;
     return target.kind === "revision" && this.#state.machine.revision >= target.revision;
   }
 

@@ -54,7 +54,7 @@ export class Versions {
   observer: VersionObserver | undefined;
   /** While true, compacted versions stay. */
   holdsCleaning: () => boolean = () => false;
-  /** The last revision with a purge. Hashes of earlier ones can no longer be computed. */
+  /** The last revision that purged or replaced compacted versions. Earlier ones have no hash. */
   purgedRevision = 0;
   readonly storage: VersionStorage;
   readonly cache: PageCache;
@@ -347,7 +347,10 @@ export class Versions {
       placed = this.storage.writeLate(written, { name, before, arrival, compactRevision });
       this.#lateFrom = Math.min(main, this.#lateFrom ?? main);
       const isObsolete = before !== undefined || written.version === 0;
-      if (main <= compactRevision && isObsolete) this.#cleaner.revisit(name);
+      if (main <= compactRevision && isObsolete) {
+        this.#cleaner.revisit(name);
+        this.purgedRevision = arrival.main;
+      }
     }
     this.observer?.added(name, placed);
   }

@@ -42,6 +42,8 @@ export class Tables {
   loaded(): void {
     this.#read();
     this.indexes.loaded();
+    // A snapshot of all shards has the definitions without their indexes.
+    this.indexes.keep(this.list().flatMap(indexNamesOf));
   }
 
   /** The definitions, by name. `describe` adds the state of their indexes. */

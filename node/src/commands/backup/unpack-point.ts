@@ -95,15 +95,15 @@ export async function unpackHome({ history }: Plan, { reader, into }: Place): Pr
 export async function saveRecords(
   plan: Plan,
   { reader, into }: Place,
-): Promise<Pick<Replayed, "compared"> & { readonly revision: number }> {
+): Promise<Pick<Replayed, "compared" | "revision">> {
   const path = join(into, "replayed.db");
   const table = await openTable(path);
   try {
     const ports = { table, clock: systemClock, timers: systemTimers, entropy: systemEntropy };
-    const { state, compared } = await replay(plan, { ...reader, ...ports });
+    const { state, compared, revision } = await replay(plan, { ...reader, ...ports });
     reader.progress?.({ what: "writing the records", done: 0, total: 0 });
     await writeFile(join(into, recordsName), withHash(backup(state)), { mode: 0o600 });
-    return { compared, revision: state.machine.revision };
+    return { compared, revision };
   } finally {
     await table.close();
     rmSync(path, { recursive: true, force: true });

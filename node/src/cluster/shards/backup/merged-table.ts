@@ -23,14 +23,17 @@ import {
 
 export type TableEntry = readonly [key: Uint8Array, value: Uint8Array];
 
-/** The notes of the shard map, of prepared parts, of moves and of other shards' leases. */
-const shardNotes = "shards/";
+/** The shard map, prepared parts and moves; and SQL indexes, which are then built again. */
+const droppedNotes = ["shards/", "tables/index/"];
 
 /** Whether the merged table takes this entry of the root's. A load derives the map again. */
 export function isRootEntry(key: Uint8Array): boolean {
   const kind = kindOfEntry(key);
   if (kind === "note")
-    return !noteFromKey(key).startsWith(shardNotes) && leaseFromNoteKey(key) === undefined;
+    return (
+      !droppedNotes.some((folder) => noteFromKey(key).startsWith(folder)) &&
+      leaseFromNoteKey(key) === undefined
+    );
   return kind !== "version" && kind !== "map";
 }
 
