@@ -170,6 +170,16 @@ tests:
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="PyralogShardMoveStuck"}', value: 1 }
+  - name: a shard whose decider is down
+    interval: 1m
+    input_series:
+      - series: 'pyralog_shard_parts_in_doubt{cluster="a",instance="n"}'
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - { labels: '{alertname="PyralogShardPartsInDoubt"}', value: 1 }
   - name: a transaction in doubt
     interval: 1m
     input_series:

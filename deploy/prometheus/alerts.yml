@@ -181,6 +181,14 @@ groups:
           summary: "The move of {{ $labels.prefix }} from {{ $labels.from }} to {{ $labels.to }} makes no progress."
           description: "Its writes may be paused. Run `pyralog shard list`."
           runbook_url: docs/guides/operators/alerts.md#pyralogshardmovestuck
+      - alert: PyralogShardPartsInDoubt
+        expr: max by (cluster) (pyralog_shard_parts_in_doubt) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.cluster }} keeps keys locked until another shard answers."
+          description: "`pyralog shard list` names the keys and that shard."
+          runbook_url: docs/guides/operators/alerts.md#pyralogshardpartsindoubt
       - alert: PyralogCertificateExpiresSoon
         expr: min by (cluster, instance, setting, subject) (pyralog_certificate_expiry_timestamp_seconds) - time() < 21 * 86400 >= 3 * 86400
         labels: { severity: warning }

@@ -33,6 +33,7 @@ import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
 import { signGroupLimits } from "#failover";
 import { replicaLimits } from "#cluster/replicas";
+import { commitLimits } from "#cluster/shards";
 import { linkLimits } from "#federation/replication";
 import { bootstrapLimits } from "#bootstrap";
 import { etcdLimits } from "#api/etcd";
@@ -85,6 +86,7 @@ const defaults = {
   "node/cluster/mvcc": requestLimits,
   "node/cluster, quota": quotaLimits,
   "node/cluster/replicas": replicaLimits,
+  "node/cluster/shards/commit": commitLimits,
   "node/federation/replication": linkLimits,
   "node/api/etcd": etcdLimits,
   "node/cluster/external-etcd": externalEtcdLimits,

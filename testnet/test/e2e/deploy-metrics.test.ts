@@ -4,7 +4,11 @@ import { describe, it } from "mocha";
 import { backupMetrics } from "@pyralog/node/backup";
 import { featureMetrics } from "@pyralog/node/cluster/machine";
 import { ownRelease } from "@pyralog/node/config";
-import { replicationMetrics, shardMoveMetrics } from "@pyralog/node/federation/replication";
+import {
+  replicationMetrics,
+  shardCommitMetrics,
+  shardMoveMetrics,
+} from "@pyralog/node/federation/replication";
 import { certificateMetrics } from "../../../node/src/runtime/metrics/certificate-metrics.ts";
 import { createMetrics } from "../../../node/src/runtime/metrics/metrics.ts";
 import { aDataPort } from "./a-data-port.ts";
@@ -51,6 +55,7 @@ describe("the alert rules and the dashboard", () => {
     chain.relay(
       replicationMetrics([]) +
         shardMoveMetrics(replicas.routes.shards) +
+        shardCommitMetrics(0) +
         certificateMetrics({})() +
         backupMetrics(undefined) +
         featureMetrics(features),

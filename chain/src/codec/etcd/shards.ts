@@ -77,10 +77,24 @@ const prefixLoadWire = message("pyralog.cluster.v1.PrefixLoad", {
 });
 export type PrefixLoad = MessageValue<typeof prefixLoadWire>;
 
+/** A shard's part of a transaction across shards, whose decision it does not know. */
+const partInDoubtWire = message("pyralog.cluster.v1.PartInDoubt", {
+  /** The id of the shard that decides. */
+  decider: string(1),
+  /** The revision at which the part locked its keys. */
+  revision: safeUint64(2),
+  /** The first keys that it writes. */
+  keys: repeated(3, message("pyralog.cluster.v1.PartKeys", { key: bytes(1), rangeEnd: bytes(2) })),
+  /** The decision is lost, so the part was dropped. Otherwise its keys are still locked. */
+  isAborted: bool(4),
+});
+export type PartInDoubt = MessageValue<typeof partInDoubtWire>;
+
 export const shardLoadWire = message("pyralog.cluster.v1.ShardLoad", {
   shard: string(1),
   isReachable: bool(2),
   prefixes: repeated(3, prefixLoadWire),
+  inDoubt: repeated(10, partInDoubtWire),
 });
 export type ShardLoad = MessageValue<typeof shardLoadWire>;
 

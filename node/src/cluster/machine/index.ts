@@ -21,7 +21,7 @@ export {
   type DoubtReason,
   type InDoubt,
 } from "./cross-cluster/in-doubt.ts";
-export { decision, type PreparedPart } from "./cross-cluster/prepared-part.ts";
+export { decision, stage, type PreparedPart } from "./cross-cluster/prepared-part.ts";
 export { heldRanges } from "./cross-cluster/written-ranges.ts";
 export { featureMetrics, raiseLevelRequest } from "./features.ts";
 export { KeyValueMachine } from "./machine.ts";

@@ -5,7 +5,8 @@
  */
 import { assert, finish, ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { CrossClusterState, type ExternalKeys } from "./cross-cluster/cross-cluster-state.ts";
+import { createAcross } from "./cross-cluster/create-across.ts";
+import type { CrossClusterState, ExternalKeys } from "./cross-cluster/cross-cluster-state.ts";
 import {
   Alarms,
   checkPut,
@@ -126,26 +127,15 @@ export class KeyValueMachine {
     this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
     this.auth = new Auth(this.#notes);
     this.tables = new Tables({ store: this.#notes, map: this.#map, versions: this.#versions });
-    this.across = new CrossClusterState({
-      external: external?.(this.#keyspace),
-      store: this.#notes,
-      keyspace: this.#keyspace,
-      refusalOf: (request) => this.alarms.refusalOf(request),
-      isLockable: (txn) => this.replicas.routes.isLockable(txn),
-      endRevision: () => {
-        finish(this.replicas.capture());
-        this.#endRevision();
-      },
-    });
+    const keyspace = this.#keyspace;
+    const shared = { store: this.#notes, keyspace, endRevision: () => this.#endRevision() };
+    this.across = createAcross({ ...shared, machine: this, external: external?.(keyspace) });
     this.#leasing = new LeaseRequests(this.#keyspace, (key) => this.across.isHeld(key));
     const host = {
-      store: this.#notes,
-      keyspace: this.#keyspace,
+      ...shared,
       refusalOf: (request: Partial<Request>) => this.#refusalOf(whole(request)),
       answer: (request: Partial<Request>) => this.#answer(whole(request)),
-      acrossLockOf: (range: KeyRange) => this.across.lockOf(range),
       lockOf: (range: KeyRange) => this.across.lockOf(range) ?? this.shards.commits.lockOf(range),
-      endRevision: () => this.#endRevision(),
       users: this.auth,
       map: this.#map,
       level,
@@ -154,7 +144,7 @@ export class KeyValueMachine {
     };
     this.replicas = new Replicas(host, storage);
     this.shards = new ShardMachine(
-      { ...host, replicas: this.replicas, reads: this.reads },
+      { ...host, replicas: this.replicas, reads: this.reads, across: this.across },
       () => this.#watches,
     );
     const stores = [this.replicas.log.store.storage, this.#versions.storage];

@@ -21,6 +21,7 @@ export {
   isInside,
   isSingle,
   keyRange,
+  keysOfRange,
   nameFromSpan,
   spanFromName,
   type KeyRange,

@@ -19,6 +19,15 @@ export function keyRange(key: Uint8Array, rangeEnd: Uint8Array): KeyRange {
   return { from, to: isEndless ? endless : latin1FromBytes(rangeEnd) };
 }
 
+/** The inverse of `keyRange`. */
+export function keysOfRange(range: KeyRange): Pick<etcd.RangeRequest, "key" | "rangeEnd"> {
+  const end = range.to === endless ? "\0" : range.to;
+  return {
+    key: bytesFromLatin1(range.from),
+    rangeEnd: bytesFromLatin1(isSingle(range) ? "" : end),
+  };
+}
+
 /** A list for each length of short keys: V8 spreads a list much faster than a view of bytes. */
 const codesByLength = Array.from({ length: 129 }, (_, length) => Array.from({ length }, () => 0));
 

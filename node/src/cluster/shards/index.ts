@@ -2,6 +2,8 @@
  * The replicated state that makes unified shards one key space. Pure; its drivers are in
  * `federation/replication/shards`, and the shard map is in `cluster/replicas`.
  */
+export type { ChainHolds } from "./commit/chain-holds.ts";
+export { chainPartWire } from "./commit/chain-parts.ts";
 export type { Commits } from "./commit/commits.ts";
 export { KeyLocks } from "./commit/key-locks.ts";
 export { commitLimits } from "./commit/limits.ts";
@@ -10,6 +12,7 @@ export {
   commitResultWire,
   decisionWire,
   partBodyWire,
+  type ChainVote,
   type CommitCommand,
   type CommitResult,
   type Decision,

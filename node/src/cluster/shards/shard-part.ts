@@ -2,6 +2,7 @@ import type { Result, Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import type { ClusterError, SnapshotReads } from "#cluster/mvcc";
 import type { Host, Replicas } from "#cluster/replicas";
+import type { ChainVote } from "./commit/messages.ts";
 import type { Reservations } from "./reservations.ts";
 
 /** Names the part that a log entry, or a call between shards, is for. Stored in the log. */
@@ -12,8 +13,13 @@ export interface ShardHost extends Host {
   readonly replicas: Replicas;
   readonly reservations: Reservations;
   readonly reads: SnapshotReads;
-  /** As `lockOf`, for cross-cluster transactions alone. */
-  readonly acrossLockOf: Host["lockOf"];
+  /** The state of cross-cluster transactions. */
+  readonly across: Pick<Host, "lockOf"> & {
+    vote(vote: ChainVote): void;
+    applied(id: bigint): void;
+    /** Deletes the keys of ended leases that are no longer locked, in a revision of its own. */
+    deleteUnleased(): void;
+  };
 }
 
 /** The state behind one topic. It is kept in the host's `store` or `map`. */

@@ -56,6 +56,8 @@ class ChainFollower implements Follower {
     } else if (this.#isRefused) {
       this.#isRefused = false;
       this.#step(this.#federation, { kind: "proposed" });
+    } else if (this.#parts.state.machine.replicas.routes.shards.isUnified) {
+      this.#step(this.#federation, { kind: "voted" });
     }
   }
 

@@ -7,4 +7,4 @@ export { linkLimits } from "./limits.ts";
 export type { RemoteWatcher } from "./remote-watcher.ts";
 export { Replicator } from "./replicator.ts";
 export type { ShardAction } from "./shards/sharding.ts";
-export { replicationMetrics, shardMoveMetrics } from "./metrics.ts";
+export { replicationMetrics, shardCommitMetrics, shardMoveMetrics } from "./metrics.ts";

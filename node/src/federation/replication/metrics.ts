@@ -78,6 +78,11 @@ export function shardMoveMetrics(shards: Pick<Shards, "get" | "moving" | "state"
   );
 }
 
+export function shardCommitMetrics(inDoubt: number): string {
+  const help = "Parts of transactions across shards that have waited over a second for a decision.";
+  return family("pyralog_shard_parts_in_doubt", { help, samples: [` ${inDoubt}`] });
+}
+
 function family(
   name: string,
   { help, samples }: { readonly help: string; readonly samples: readonly string[] },

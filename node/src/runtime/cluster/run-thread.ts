@@ -7,7 +7,12 @@ import { MemberAgent } from "#bootstrap";
 import { featureMetrics, memberIdOf, peerUrl } from "#cluster/machine";
 import { releaseName, textFromPeerAddress, textFromTcpAddress } from "#config";
 import { openMember, quotaOf, type ClusterMember } from "#cluster/drivers";
-import { Replicator, replicationMetrics, shardMoveMetrics } from "#federation/replication";
+import {
+  Replicator,
+  replicationMetrics,
+  shardCommitMetrics,
+  shardMoveMetrics,
+} from "#federation/replication";
 import {
   createLibp2pWire,
   createLog,
@@ -132,6 +137,7 @@ function relayMetrics(
     replicationMetrics(parts.replicator.admin.list(emptyBytes)) +
     backupMetrics(parts.shipper?.status) +
     shardMoveMetrics(parts.member.machine.replicas.routes.shards) +
+    shardCommitMetrics(parts.replicator.sharding.transactions.recovery.inDoubt.length) +
     parts.certificates() +
     featureMetrics(parts.member.machine.features);
   if (text !== before) tell({ kind: "metrics", text });

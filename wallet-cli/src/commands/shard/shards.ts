@@ -8,6 +8,7 @@ import { shown } from "../data/records.ts";
 import { rootRole } from "../data/remedies.ts";
 import { localEndpoints } from "../local-network.ts";
 import { prefixFrom } from "../replica/request.ts";
+import { partsInDoubt, textFromPart } from "./in-doubt.ts";
 import { planBalance, sum } from "./plan-balance.ts";
 
 type Named = DataPlace & { readonly shard: string };
@@ -42,14 +43,16 @@ export async function listShards(context: Context, place: DataPlace): Promise<vo
   const move = map.move === undefined ? null : moveJson(map, map.move);
   const waitingFor = unheard.map((id) => nameIn(map, id));
   const waiting = `The restored root waits for ${waitingFor.join(", ")}: this map may be old.`;
+  const inDoubt = partsInDoubt(loads, (id) => nameIn(map, id));
   context.output.answer({
-    json: { version: map.version, shards, move, waitingFor },
+    json: { version: map.version, shards, move, waitingFor, inDoubt },
     text: [
       tableFromRows(["shard", "prefixes", "keys", "bytes", "endpoints"], rows),
       ...(move === null
         ? []
         : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
       ...(waitingFor.length === 0 ? [] : [plain(waiting)]),
+      ...inDoubt.map(textFromPart),
     ].join("\n"),
   });
 }

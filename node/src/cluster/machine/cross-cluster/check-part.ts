@@ -25,6 +25,8 @@ import { heldRanges, readRanges } from "./written-ranges.ts";
  * - `unsupported`: it has an else branch, a nested transaction, or asks for previous values.
  * - `space`: the cluster takes no more data.
  * - `replica`: a key is active-active, or has its home in another cluster.
+ * - `table`: a value does not fit a strict table.
+ * - `shard`: a shard with some of its keys does not answer, or refuses them.
  * - `permission`: the operator has not granted all that it touches to the account.
  * - `deadline`: it lies further ahead than the operator allows locks to last.
  * - `held`: another transaction locks one of the keys.

@@ -14,21 +14,19 @@ import {
   type Keyspace,
   type MachineStore,
 } from "#cluster/mvcc";
-import { KeyLocks } from "#cluster/shards";
+import { KeyLocks, type ChainHolds, type ChainVote } from "#cluster/shards";
 import { Backlog } from "./backlog.ts";
 import { carryOut, deleteName } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
-import { checkEvaluatedPart, checkPart, keysIn, type Evaluation } from "./check-part.ts";
-import { decision, preparedPartWire, type PreparedPart } from "./prepared-part.ts";
-import { heldRanges } from "./written-ranges.ts";
+import type { Evaluation } from "./check-part.ts";
+import { boundVote, evaluatePart, judgePart, keysHeldBy, no, type Judge } from "./judge-part.ts";
+import { decision, preparedPartWire, stage, type PreparedPart } from "./prepared-part.ts";
 
 const heightName = "across/height";
 const clusterName = "across/cluster";
 const partPrefix = "across/part/";
 const numberBytes = 8;
-/** For entries of earlier releases, and for parts whose reads are not sent to the chain. */
-const readsBytesDefault = 16_000;
 
 /** Stands in for the keyspace where an external etcd has the keys. */
 export interface ExternalKeys {
@@ -37,14 +35,12 @@ export interface ExternalKeys {
   carryOut(txn: etcd.TxnRequest): void;
 }
 
-interface Parts {
+interface Parts extends Pick<Judge, "refusalOf" | "isLockable" | "isSharded"> {
   readonly external?: ExternalKeys | undefined;
   readonly store: MachineStore;
   readonly keyspace: Keyspace;
-  /** Returns a refusal that applies to any caller, such as an alarm. */
-  readonly refusalOf: (request: etcd.InternalRaftRequest) => ClusterError | undefined;
-  /** Whether this cluster is the home of all the transaction's keys. */
-  readonly isLockable: (txn: etcd.TxnRequest) => boolean;
+  /** This shard's locks for the transactions that the root follows. */
+  readonly shardHolds: () => ChainHolds;
   /** Ends the open revision and notifies the watches. */
   readonly endRevision: () => void;
 }
@@ -53,25 +49,34 @@ export class CrossClusterState {
   readonly grants: Grants;
   readonly #store: MachineStore;
   readonly #keyspace: Keyspace;
-  readonly #refusalOf: Parts["refusalOf"];
-  readonly #isLockable: Parts["isLockable"];
+  readonly #judge: Judge;
+  readonly #shardHolds: Parts["shardHolds"];
   readonly #endRevision: Parts["endRevision"];
   readonly #external: ExternalKeys | undefined;
   readonly #holds = new KeyLocks();
   /** The locks of in-doubt transactions, which stop linearizable reads too. */
   readonly #doubts = new KeyLocks();
+  /** Committed parts that the shards have yet to write. Linearizable reads wait for them. */
+  readonly #committing = new KeyLocks();
   readonly #backlog: Backlog;
   readonly #prepared = new Map<bigint, PreparedPart>();
 
-  constructor({ store, keyspace, refusalOf, isLockable, endRevision, external }: Parts) {
+  constructor({ store, keyspace, shardHolds, endRevision, external, ...judge }: Parts) {
     this.#external = external;
-    this.#isLockable = isLockable;
+    this.#shardHolds = shardHolds;
     this.#store = store;
     this.#keyspace = keyspace;
-    this.#refusalOf = refusalOf;
     this.#endRevision = endRevision;
     this.#backlog = new Backlog(store);
     this.grants = new Grants(store);
+    this.#judge = {
+      ...judge,
+      keyspace,
+      grants: this.grants,
+      holds: this.#holds,
+      keysHeldBy: (account) => keysHeldBy(this.#prepared.values(), account),
+      evaluationOf: (id) => external?.evaluationOf(id),
+    };
   }
 
   loaded(): void {
@@ -79,7 +84,7 @@ export class CrossClusterState {
     for (const [, encoded] of this.#store.scan(partPrefix)) {
       const prepared = preparedPartWire.decode(encoded, storedRules);
       this.#prepared.set(prepared.part.id, prepared);
-      if (prepared.isYes) this.#hold(prepared.part);
+      if (prepared.isYes && prepared.stage !== stage.committing) this.#hold(prepared.part);
       this.#trackDoubt(prepared);
     }
   }
@@ -109,7 +114,7 @@ export class CrossClusterState {
   }
 
   #inDoubtOf(prepared: PreparedPart): InDoubt | undefined {
-    const isUnfollowed = this.maySkip && prepared.isYes;
+    const isUnfollowed = this.maySkip && prepared.isYes && prepared.stage !== stage.committing;
     const reason = doubtOf(prepared) ?? (isUnfollowed ? "unfollowed" : undefined);
     return reason === undefined ? undefined : { prepared, reason };
   }
@@ -132,15 +137,35 @@ export class CrossClusterState {
     return undefined;
   }
 
+  /** Takes what the shards found for a part. */
+  vote({ id, ...evaluation }: ChainVote): void {
+    const prepared = this.#prepared.get(id);
+    if (prepared?.stage !== stage.voting) return;
+    const found = evaluatePart(this.#judge, { ...prepared, evaluation });
+    if (found.isYes) this.#hold(prepared.part);
+    this.#save({ ...prepared, ...found, stage: stage.voted });
+  }
+
+  /** The shards have written a committed part. */
+  applied(id: bigint): void {
+    if (this.#prepared.get(id)?.stage === stage.committing) this.#remove(id);
+  }
+
+  deleteUnleased(): void {
+    this.#settle();
+    this.#endRevision();
+  }
+
   isHeld(key: string): boolean {
-    return this.#mayConcernAll || this.#holds.has(key);
+    return this.#mayConcernAll || this.#holds.has(key) || this.#shardHolds().has(key);
   }
 
   /** Returns an error if a lock prevents the range from changing its home now. */
   lockOf(range: KeyRange): ClusterError | undefined {
     if (this.#doubts.touches(range)) return new ClusterError("KEY_IN_DOUBT");
     if (this.#mayConcernAll) return new ClusterError("CHAIN_BEHIND");
-    return this.#holds.touches(range) ? new ClusterError("KEY_HELD") : undefined;
+    const isHeld = this.#holds.touches(range) || this.#shardHolds().touches(range);
+    return isHeld ? new ClusterError("KEY_HELD") : undefined;
   }
 
   /** Whether the chain may hold decisions that are not applied here; the leader must catch up. */
@@ -170,7 +195,7 @@ export class CrossClusterState {
 
   /** Whether `checkFollowed` can refuse anything. */
   get mayBlockReads(): boolean {
-    return !this.#backlog.isEmpty || !this.#doubts.isEmpty;
+    return !this.#backlog.isEmpty || !this.#doubts.isEmpty || !this.#committing.isEmpty;
   }
 
   /** Refuses access to keys that the chain may have changed since the last applied height. */
@@ -180,19 +205,17 @@ export class CrossClusterState {
     if (ranges.some((range) => this.#doubts.touches(range))) {
       return new ClusterError("KEY_IN_DOUBT");
     }
-    const isBehind =
-      this.isBehind && ranges.some((range) => this.#mayConcernAll || this.#holds.touches(range));
-    return isBehind ? new ClusterError("CHAIN_BEHIND") : undefined;
+    const isStale = (range: KeyRange): boolean =>
+      this.#committing.touches(range) ||
+      (this.isBehind && (this.#mayConcernAll || this.#holds.touches(range)));
+    return ranges.some(isStale) ? new ClusterError("CHAIN_BEHIND") : undefined;
   }
 
   /** Refuses a write that must wait for a transaction's outcome. */
   checkFree(request: Partial<etcd.InternalRaftRequest>): ClusterError | undefined {
     const error = this.checkFollowed(request);
-    if (error !== undefined || this.#holds.isEmpty) return error;
-    for (const range of writtenRanges(request)) {
-      if (this.#holds.touches(range)) return new ClusterError("KEY_HELD");
-    }
-    return undefined;
+    if (error !== undefined || (this.#holds.isEmpty && this.#shardHolds().isEmpty)) return error;
+    return [...writtenRanges(request)].map((range) => this.lockOf(range)).find(Boolean);
   }
 
   /** Returns false if the height was already applied. */
@@ -244,13 +267,14 @@ export class CrossClusterState {
     if (prepared === undefined) return;
     if (prepared.isYes !== isYes) this.#holds.free(id);
     if (!prepared.isYes && isYes) this.#hold(prepared.part);
-    this.#save({ ...prepared, isYes, isAnswered: true });
+    const reached = prepared.stage === stage.voting ? stage.voted : prepared.stage;
+    this.#save({ ...prepared, isYes, isAnswered: true, stage: reached });
   }
 
   /** A vote to abort decides the outcome; only after a vote to commit is it unknown. */
   #forget(id: bigint): void {
     const prepared = this.#prepared.get(id);
-    if (prepared?.decision !== decision.pending) return;
+    if (prepared?.decision !== decision.pending || prepared.stage === stage.committing) return;
     if (prepared.isYes) this.#save({ ...prepared, isAnswered: true, decision: decision.forgotten });
     else this.#finish({ id, isCommitted: false });
   }
@@ -271,7 +295,7 @@ export class CrossClusterState {
 
   #end(outcome: etcd.ChainOutcome): void {
     const prepared = this.#prepared.get(outcome.id);
-    if (prepared === undefined) return;
+    if (prepared === undefined || prepared.stage === stage.committing) return;
     if (outcome.isCommitted && prepared.decision === decision.missed) return;
     if (!outcome.isCommitted || !this.#mustDefer(prepared)) return this.#finish(outcome);
     // The vote may be in a skipped block.
@@ -291,57 +315,32 @@ export class CrossClusterState {
     this.#doubts.free(id);
     this.#holds.free(id);
     const { txn } = prepared.part;
-    if (isCommitted && txn !== undefined) {
-      if (this.#external === undefined) carryOut(this.#keyspace, txn);
-      else this.#external.carryOut(txn);
+    if (!isCommitted || txn === undefined) return this.#remove(id);
+    if (prepared.stage !== stage.local || this.#judge.isSharded(txn)) {
+      // A restored root has lost the hold that makes it write its own keys.
+      const { revision } = this.#keyspace.versions;
+      this.#shardHolds().set({ id, revision, ranges: lockedRanges(prepared.part) });
+      const settled = { isYes: true, isAnswered: true, decision: decision.pending };
+      return this.#save({ ...prepared, ...settled, stage: stage.committing });
     }
+    if (this.#external === undefined) carryOut(this.#keyspace, txn);
+    else this.#external.carryOut(txn);
+    this.#remove(id);
+  }
+
+  #remove(id: bigint): void {
+    this.#committing.free(id);
     this.#prepared.delete(id);
     this.#store.delete(nameOf(id));
   }
 
   #prepare(part: etcd.ChainPart, height: etcd.ChainHeight): void {
     const isAnswered = part.bound !== etcd.boundAnswer.open;
-    const found = isAnswered ? this.#bound(part) : this.#judge(part, height);
+    const found = isAnswered
+      ? boundVote(this.#keyspace, part)
+      : judgePart(this.#judge, { part, height });
     if (found.isYes) this.#hold(part);
     this.#save({ part, isAnswered, decision: decision.pending, ...found });
-  }
-
-  /** The chain already has this cluster's vote, which is adopted without a new check. */
-  #bound({ txn, bound }: etcd.ChainPart): Found {
-    const isYes = bound === etcd.boundAnswer.yes;
-    const ranges = isYes && txn !== undefined ? heldRanges(txn) : [];
-    return { isYes, reason: "", reads: undefined, keysHeld: keysIn(this.#keyspace, ranges) };
-  }
-
-  #judge(part: etcd.ChainPart, height: etcd.ChainHeight): Found {
-    const { txn, account, deadline } = part;
-    if (txn === undefined) return no(part.refusal);
-    const isFull = this.#refusalOf({ ...etcd.internalRaftRequestWire.empty(), txn }) !== undefined;
-    if (isFull) return no("space");
-    if (!this.#isLockable(txn)) return no("replica");
-    const checked = {
-      txn,
-      account,
-      keyspace: this.#keyspace,
-      grants: this.grants,
-      holds: this.#holds,
-      keysLeft: height.accountKeysMax - this.#keysHeldBy(account),
-      readsBytesMax: readsBytesMaxOf(part, height),
-    };
-    const evaluation = this.#external?.evaluationOf(part.id);
-    const judged = evaluation ? checkEvaluatedPart(checked, evaluation) : checkPart(checked);
-    if (judged.kind === "refused") return no(judged.error);
-    if (deadline - height.height > height.deadlineHeightsMax) return no("deadline");
-    const keysHeld = evaluation?.keysHeld ?? keysIn(this.#keyspace, heldRanges(txn));
-    return { isYes: true, reason: "", reads: judged.value, keysHeld };
-  }
-
-  #keysHeldBy(account: Uint8Array): number {
-    let count = 0;
-    for (const { part, keysHeld } of this.#prepared.values()) {
-      if (equalBytes(part.account, account)) count += keysHeld;
-    }
-    return count;
   }
 
   #hold(part: etcd.ChainPart): void {
@@ -351,6 +350,7 @@ export class CrossClusterState {
 
   #trackDoubt(prepared: PreparedPart): void {
     const { part } = prepared;
+    if (prepared.stage === stage.committing) this.#committing.hold(part.id, lockedRanges(part));
     this.#doubts.free(part.id);
     if (doubtOf(prepared) !== undefined) this.#doubts.hold(part.id, lockedRanges(part));
   }
@@ -362,18 +362,7 @@ export class CrossClusterState {
   }
 }
 
-type Found = Pick<PreparedPart, "isYes" | "reason" | "reads" | "keysHeld">;
-
-function no(reason: string): Found {
-  return { isYes: false, reason, reads: undefined, keysHeld: 0 };
-}
-
 /** The names sort by transaction id. */
 function nameOf(id: bigint): string {
   return partPrefix + id.toString(16).padStart(2 * numberBytes, "0");
-}
-
-function readsBytesMaxOf({ replyKey }: etcd.ChainPart, { answerLimits }: etcd.ChainHeight): number {
-  const limits = replyKey.length > 0 ? answerLimits : undefined;
-  return limits?.readsBytesMax ?? readsBytesDefault;
 }

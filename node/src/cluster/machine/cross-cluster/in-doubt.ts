@@ -3,9 +3,8 @@
  * are never presumed aborted. Their keys stay locked until the missing fact arrives or an
  * administrator resolves them.
  */
-import { bytesFromLatin1, emptyBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { endless, isSingle, type KeyRange } from "#cluster/mvcc";
+import { endless, keysOfRange, type KeyRange } from "#cluster/mvcc";
 import { KeyLocks } from "#cluster/shards";
 import { decision, type PreparedPart } from "./prepared-part.ts";
 import { heldRanges } from "./written-ranges.ts";
@@ -49,12 +48,7 @@ export function lockedRanges(part: PreparedPart["part"]): readonly KeyRange[] {
 export function lockedKeys(
   part: PreparedPart["part"],
 ): readonly Pick<etcd.RangeRequest, "key" | "rangeEnd">[] {
-  return lockedRanges(part).map((range) => ({
-    key: bytesFromLatin1(range.from),
-    rangeEnd: isSingle(range)
-      ? emptyBytes
-      : bytesFromLatin1(range.to === endless ? "\0" : range.to),
-  }));
+  return lockedRanges(part).map(keysOfRange);
 }
 
 /** The deferred commits that no earlier in-doubt transaction blocks, in the chain's order. */

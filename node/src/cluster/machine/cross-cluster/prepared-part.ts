@@ -14,6 +14,12 @@ import {
 /** The known outcome of a stored part. */
 export const decision = { pending: 0, committed: 1, forgotten: 2, missed: 3 } as const;
 
+/**
+ * A part on the keys of other shards waits for them to lock the keys before it is voted on, and to
+ * write them after its commit.
+ */
+export const stage = { local: 0, voting: 1, voted: 2, committing: 3 } as const;
+
 export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   /** Kept even after a vote to abort: the chain may already have another vote of this cluster. */
   part: embedded(1, etcd.chainPartWire),
@@ -27,5 +33,10 @@ export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   isAnswered: bool(6),
   /** A `decision`. */
   decision: enumeration(7),
+  /** A `stage`. */
+  stage: enumeration(8),
+  /** While voting: the limits of the height that brought the part. */
+  keysMax: uint32(9),
+  readsBytesMax: uint32(10),
 });
 export type PreparedPart = MessageValue<typeof preparedPartWire>;

@@ -11,6 +11,8 @@ import {
 } from "#cluster/mvcc";
 import { describePrefix, replicaLimits, type Shards } from "#cluster/replicas";
 import type { ShardHost, ShardPart } from "../shard-part.ts";
+import { ChainHolds } from "./chain-holds.ts";
+import { ApplyPart, HoldPart } from "./chain-parts.ts";
 import { Decisions } from "./decisions.ts";
 import { commitLimits } from "./limits.ts";
 import {
@@ -35,15 +37,21 @@ const noResult = commitResultWire.empty();
 export class Commits implements ShardPart {
   readonly prepared: PreparedParts;
   readonly decisions: Decisions;
+  readonly holds: ChainHolds;
   readonly #host: ShardHost;
   readonly #kinds = new Map<number, OpenPart>();
   readonly #opened = new WeakMap<Prepared, Part>();
+  #nowMs = 0;
 
   constructor(host: ShardHost) {
     this.#host = host;
     this.prepared = new PreparedParts(host.store);
     this.decisions = new Decisions(host.store, replicaLimits.shardsMax);
     this.register(partKind.txn, (body) => new TxnPart(host, body));
+    const holds = new ChainHolds(host.store);
+    this.holds = holds;
+    this.register(partKind.hold, (body) => new HoldPart({ host, holds }, body));
+    this.register(partKind.apply, (body) => new ApplyPart({ host, holds }, body));
   }
 
   /** Adds a kind of part. Call it while the machine is constructed. */
@@ -54,6 +62,7 @@ export class Commits implements ShardPart {
   loaded(): void {
     this.prepared.loaded();
     this.decisions.loaded();
+    this.holds.loaded();
     for (const { reservation, writes } of this.prepared.all()) {
       this.#host.reservations.add(reservation, writes);
     }
@@ -113,7 +122,11 @@ export class Commits implements ShardPart {
   }
 
   /** @yields between batches of keys */
-  *apply(body: Uint8Array): Work<Result<Uint8Array, ClusterError>> {
+  *apply(
+    body: Uint8Array,
+    entry: etcd.InternalRaftRequest,
+  ): Work<Result<Uint8Array, ClusterError>> {
+    this.#nowMs = entry.proposedAtMs;
     const command = decoded(() => commitCommandWire.decode(body, storedRules));
     if (command === undefined) return refused(new ClusterError("REPLICA_PEER_INVALID"));
     return ok(commitResultWire.encode(yield* this.#apply(command)));
@@ -127,6 +140,7 @@ export class Commits implements ShardPart {
     const { prepare, decide } = command;
     for (const finish of command.finishes) yield* this.#finish(finish);
     for (const below of command.settled) this.decisions.settle(below);
+    this.#applyChain(command);
     if (prepare !== undefined) {
       const vote = yield* this.#prepare(prepare);
       return vote.kind === "ok" ? { ...noResult, vote: vote.value } : refusalOf(vote.error);
@@ -136,6 +150,27 @@ export class Commits implements ShardPart {
       return made.kind === "ok" ? { ...noResult, decision: made.value } : refusalOf(made.error);
     }
     return { ...noResult, finishes: command.inquiries.map((one) => this.decisions.inquire(one)) };
+  }
+
+  #applyChain({ chainVote, chainApplied, chainEnded }: CommitCommand): void {
+    const { across, keyspace } = this.#host;
+    if (chainVote !== undefined) across.vote(chainVote);
+    for (const id of chainApplied) across.applied(id);
+    for (const { id, revision, ranges } of chainEnded.flatMap((one) => this.holds.get(one) ?? [])) {
+      // The root is done once the writes are decided, and they may still be prepared here.
+      if (ranges.some((range) => this.prepared.writerOf(range))) continue;
+      this.holds.delete(id);
+      // The writes may have been made after the backup that this shard was restored from.
+      const isRestored = keyspace.versions.gaps.some(({ after }) => after >= revision);
+      if (!isRestored || this.#shards.isRoot) continue;
+      const root = this.#shards.state.map.shards[0]?.id ?? "";
+      this.prepared.keepLost(root, {
+        reservation: revision,
+        writes: ranges,
+        lostAtMs: this.#nowMs,
+      });
+    }
+    if (chainEnded.length > 0) across.deleteUnleased();
   }
 
   *#prepare(prepare: Prepare): Work<Result<Vote, ClusterError>> {
@@ -153,7 +188,13 @@ export class Commits implements ShardPart {
     const vote = yield* this.#vote(part, locks);
     if (vote.kind === "refused") return vote;
     const { versions } = this.#host.keyspace;
-    const prepared = { prepare, reservation: versions.next, vote: vote.value, ...locks };
+    const prepared = {
+      prepare,
+      reservation: versions.next,
+      vote: vote.value,
+      lostAtMs: 0,
+      ...locks,
+    };
     this.prepared.add(prepared);
     this.#opened.set(prepared, part);
     this.#host.reservations.add(prepared.reservation, locks.writes);
@@ -182,21 +223,22 @@ export class Commits implements ShardPart {
   }
 
   *#vote(part: Part, locks: Locks): Work<Result<Uint8Array, ClusterError>> {
-    const error = this.#checkServed(keysOf(locks)) ?? this.checkUnlocked(locks);
+    const error = this.#checkServed(part, keysOf(locks)) ?? this.checkUnlocked(locks);
     return error === undefined ? yield* part.vote() : refused(error);
   }
 
   /** Only the shard that orders all writes to a key can lock it. */
-  #checkServed(ranges: readonly KeyRange[]): ClusterError | undefined {
-    const { replicas, acrossLockOf } = this.#host;
+  #checkServed(part: Part, ranges: readonly KeyRange[]): ClusterError | undefined {
+    const { replicas, across } = this.#host;
     for (const range of ranges) {
       if (!this.#shards.owns(range)) return new ClusterError("REPLICA_MOVING");
+      if (part.isChains) continue;
       const replica = replicas.routes.overlapping(range).find(({ isServing }) => !isServing);
       if (replica !== undefined) {
         const detail = `other clusters write ${describePrefix(replica)}; leave it out of transactions across shards`;
         return new ClusterError("REPLICA_SPANS_HOMES", detail);
       }
-      const error = acrossLockOf(range);
+      const error = across.lockOf(range);
       if (error !== undefined) return error;
     }
     return undefined;
@@ -211,7 +253,8 @@ export class Commits implements ShardPart {
     if (prepared === undefined) return;
     if (decision !== undefined) {
       yield* this.#commit(this.#opened.get(prepared) ?? this.open(prepared.prepare.part), decision);
-    } else if (isLost) this.prepared.keepLost(prepared);
+    } else if (isLost)
+      this.prepared.keepLost(prepared.prepare.decider, { ...prepared, lostAtMs: this.#nowMs });
     this.prepared.remove(prepared);
     this.#host.reservations.end(reservation);
   }
@@ -222,6 +265,7 @@ export class Commits implements ShardPart {
     this.#host.endRevision();
     // Also without writes: what the part has read must not change at or below the revision.
     this.#advance(decision.revision);
+    if (part.isChains) this.#host.across.deleteUnleased();
   }
 
   #advance(revision: number): void {

@@ -11,4 +11,5 @@ export const commitLimits = Object.freeze({
   /** Parts whose decision is lost, and ranges of each, that a shard keeps for the operator. */
   lostPartsMax: 100,
   listedRangesMax: 16,
+  lostListedMs: 7 * 24 * 3_600_000,
 });

@@ -3,6 +3,7 @@ import {
   bool,
   bytes,
   embedded,
+  etcd,
   message,
   optional,
   repeated,
@@ -10,6 +11,8 @@ import {
   safeUint64s,
   string,
   uint32,
+  uint64,
+  uint64s,
   type MessageValue,
 } from "@pyralog/chain/codec";
 
@@ -63,6 +66,15 @@ const inquiryWire = message("pyralog.shards.Inquiry", {
 });
 export type Inquiry = MessageValue<typeof inquiryWire>;
 
+/** What the shards found for a part of a cross-cluster transaction. */
+const chainVoteWire = message("pyralog.shards.ChainVote", {
+  id: uint64(1),
+  refusal: string(2),
+  keysHeld: uint32(3),
+  reads: optional(4, etcd.txnResponseWire),
+});
+export type ChainVote = MessageValue<typeof chainVoteWire>;
+
 export const commitCommandWire = message("pyralog.shards.CommitCommand", {
   /** Applied first, so that they can travel with any other command. */
   finishes: repeated(1, finishWire),
@@ -72,6 +84,11 @@ export const commitCommandWire = message("pyralog.shards.CommitCommand", {
   inquiries: repeated(4, inquiryWire),
   /** For each, its shard has finished all lower reservations that this one decides. */
   settled: safeUint64s(5),
+  /** For cross-cluster transactions, on the root: a vote, and the ids that are written. */
+  chainVote: optional(6, chainVoteWire),
+  chainApplied: uint64s(7),
+  /** On any shard: the ids whose locks end. */
+  chainEnded: uint64s(8),
 });
 export type CommitCommand = MessageValue<typeof commitCommandWire>;
 
@@ -89,13 +106,18 @@ export const commitResultWire = message("pyralog.shards.CommitResult", {
 });
 export type CommitResult = MessageValue<typeof commitResultWire>;
 
-const rangeWire = message("pyralog.shards.LockedRange", { from: string(1), to: string(2) });
+export const lockedRangeWire = message("pyralog.shards.LockedRange", {
+  from: string(1),
+  to: string(2),
+});
 
 export const preparedWire = message("pyralog.shards.Prepared", {
   prepare: embedded(1, prepareWire),
   reservation: safeUint64(2),
-  reads: repeated(3, rangeWire),
-  writes: repeated(4, rangeWire),
+  reads: repeated(3, lockedRangeWire),
+  writes: repeated(4, lockedRangeWire),
   vote: bytes(5),
+  /** When the part was aborted without a decision, if it was. */
+  lostAtMs: safeUint64(6),
 });
 export type Prepared = MessageValue<typeof preparedWire>;

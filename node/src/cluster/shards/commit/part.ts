@@ -4,7 +4,7 @@ import { endless, type ClusterError, type KeyRange } from "#cluster/mvcc";
 import type { Decision } from "./messages.ts";
 
 /** The numbers are stored. */
-export const partKind = { txn: 1 } as const;
+export const partKind = { txn: 1, hold: 10, apply: 11 } as const;
 
 /** Read locks are shared. Only write locks make reads and watches wait. */
 export interface Locks {
@@ -17,6 +17,8 @@ export interface Locks {
  * part that was opened again after a restart. The decider calls all four in one entry.
  */
 export interface Part {
+  /** Set for a part of a cross-cluster transaction, which the locks of those do not stop. */
+  readonly isChains?: true;
   /** They are stored with the prepared part, so they may depend on the state. */
   locks(): Locks;
   /** Changes nothing. A refusal aborts the transaction. No other part holds the locks. */

@@ -93,13 +93,17 @@ export class PreparedParts {
     return this.#store.scan(lostFolder).map(([, encoded]) => preparedWire.decode(encoded));
   }
 
-  keepLost({ prepare, reservation, writes }: Prepared): void {
+  keepLost(
+    decider: string,
+    { reservation, writes, lostAtMs }: Pick<Prepared, "reservation" | "writes" | "lostAtMs">,
+  ): void {
     const { lostPartsMax, listedRangesMax } = commitLimits;
     const empty = preparedWire.empty();
     const encoded = preparedWire.encode({
       ...empty,
-      prepare: { ...empty.prepare, decider: prepare.decider },
+      prepare: { ...empty.prepare, decider },
       reservation,
+      lostAtMs,
       writes: writes.slice(0, listedRangesMax),
     });
     this.#store.set(lostFolder + nameOf(reservation), encoded.slice());

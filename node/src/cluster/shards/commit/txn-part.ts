@@ -20,6 +20,7 @@ import {
   keysPerStep,
   put,
   storedRules,
+  type KeyHistory,
   type KeyRange,
   type Place,
   type Reply,
@@ -44,11 +45,11 @@ const rangeOf = ({ key, rangeEnd }: Pick<etcd.Compare, "key" | "rangeEnd">): Key
   keyRange(key, rangeEnd);
 
 export class TxnPart implements Part {
-  readonly #host: ShardHost;
+  protected readonly host: ShardHost;
   readonly #body: TxnPartBody;
 
   constructor(host: ShardHost, body: Uint8Array) {
-    this.#host = host;
+    this.host = host;
     this.#body = txnPartWire.decode(body, storedRules);
   }
 
@@ -67,12 +68,9 @@ export class TxnPart implements Part {
   }
 
   *vote(): Work<Result<Uint8Array, ClusterError>> {
-    const { keyspace, replicas } = this.#host;
+    const { keyspace } = this.host;
     const { versions } = keyspace;
-    const success = this.#body.pieces.map(({ operation }) => operation);
-    const compare = this.#body.compares.map((one) => one.compare);
-    const request = { txn: { compare, success, failure: [] } };
-    const error = this.#host.refusalOf(request) ?? replicas.routes.checkLocal(request, "write");
+    const error = this.refusal();
     if (error !== undefined) return refused(error);
     const compares: TxnVote["compares"][number][] = [];
     for (const { number, node, compare: one } of this.#body.compares) {
@@ -80,11 +78,11 @@ export class TxnPart implements Part {
       const isEmpty = one.rangeEnd.length > 0 && versions.count(rangeOf(one)) === 0;
       if (compares.push({ number, node, holds, isEmpty }) % keysPerStep === 0) yield;
     }
-    return ok(txnVoteWire.encode({ compares, pieces: yield* this.#votePieces() }));
+    return ok(yield* this.votePieces(compares));
   }
 
-  *#votePieces(): Work<TxnVote["pieces"]> {
-    const { versions } = this.#host.keyspace;
+  protected *votePieces(compares: TxnVote["compares"]): Work<Uint8Array> {
+    const { versions } = this.host.keyspace;
     const pieces: TxnVote["pieces"][number][] = [];
     let puts = 0;
     for (const { number, branch, operation } of this.#body.pieces) {
@@ -92,10 +90,10 @@ export class TxnPart implements Part {
       if (requestPut !== undefined) puts++;
       // A nested transaction may delete a key that an earlier one has put.
       const writes = deletion ? versions.count(rangeOf(deletion)) + puts : requestPut ? 1 : 0;
-      const code = this.#check(operation)?.code ?? "";
+      const code = this.check(operation)?.code ?? "";
       if (pieces.push({ number, branch, writes, code }) % keysPerStep === 0) yield;
     }
-    return pieces;
+    return txnVoteWire.encode({ compares, pieces });
   }
 
   decide(encoded: readonly Uint8Array[]): Result<Uint8Array, ClusterError> {
@@ -119,13 +117,14 @@ export class TxnPart implements Part {
   }
 
   *commit(decision: Decision): Work<void> {
-    const { keyspace } = this.#host;
+    const { keyspace } = this.host;
     for (const [index, { operation, place }] of this.#steps(decision).entries()) {
       const { requestPut, requestDeleteRange } = operation;
       if (operation.requestRange === undefined) keyspace.versions.writeAt(place);
       const key = requestPut && latin1FromBytes(requestPut.key);
-      if (requestPut && this.#isWritable(key ?? "", place)) put(keyspace, requestPut);
-      if (requestDeleteRange !== undefined) yield* this.#delete(rangeOf(requestDeleteRange), place);
+      if (requestPut && this.#isWritable(key ?? "", place)) this.put(requestPut);
+      if (requestDeleteRange !== undefined)
+        yield* this.#deleteRange(rangeOf(requestDeleteRange), place);
       if ((index + 1) % keysPerStep === 0) yield;
     }
   }
@@ -135,35 +134,56 @@ export class TxnPart implements Part {
    * @yields between batches of keys
    */
   *respond(decision: Decision): Work<Uint8Array> {
-    const { versions } = this.#host.keyspace;
+    const { versions } = this.host.keyspace;
     const steps = this.#steps(decision);
     const pin = versions.pin(decision.revision - 1);
     if (pin === undefined) throw new ClusterError("REVISION_COMPACTED");
     try {
       const replies = [];
       for (const step of steps) replies.push({ reply: yield* this.#replyTo(step), revision: 0 });
-      return yield* this.#host.reads.deferred({ kind: "txn", succeeded: true, replies })(undefined);
+      return yield* this.host.reads.deferred({ kind: "txn", succeeded: true, replies })(undefined);
     } finally {
       pin.release();
     }
   }
 
-  *#delete(range: KeyRange, place: Place): Work<void> {
-    const { keyspace } = this.#host;
+  /** The pieces of all branches, as one. */
+  protected get txn(): etcd.TxnRequest {
+    const { compares, pieces } = this.#body;
+    const success = pieces.map(({ operation }) => operation);
+    return { compare: compares.map(({ compare }) => compare), success, failure: [] };
+  }
+
+  /** What this shard would refuse in a transaction of its own, whichever branch it takes. */
+  protected refusal(): ClusterError | undefined {
+    const request = { txn: this.txn };
+    return this.host.refusalOf(request) ?? this.host.replicas.routes.checkLocal(request, "write");
+  }
+
+  protected put(request: etcd.PutRequest): void {
+    put(this.host.keyspace, request);
+  }
+
+  protected delete(history: KeyHistory): void {
+    if (history.count > 0) deleteKey(this.host.keyspace, history);
+  }
+
+  *#deleteRange(range: KeyRange, place: Place): Work<void> {
+    const { keyspace } = this.host;
     for (const batch of keyspace.versions.batches(range)) {
       for (const history of batch) {
-        if (history.count > 0 && this.#isWritable(history.key, place)) deleteKey(keyspace, history);
+        if (this.#isWritable(history.key, place)) this.delete(history);
       }
       yield;
     }
   }
 
   /**
-   * Locks do not stop a forced promotion in another cluster, nor a restored root that replays the
-   * chain. What those have written since the reservation supersedes this part's writes.
+   * Locks do not stop a forced promotion in another cluster. What the new home has written since
+   * the reservation supersedes this part's writes.
    */
   #isWritable(key: string, { main }: Place): boolean {
-    const { keyspace, replicas } = this.#host;
+    const { keyspace, replicas } = this.host;
     if (replicas.routes.holderOf(key)?.isServing === false) return false;
     return (
       main > keyspace.versions.revision ||
@@ -171,8 +191,8 @@ export class TxnPart implements Part {
     );
   }
 
-  #check({ requestPut, requestRange }: etcd.RequestOp): ClusterError | undefined {
-    const { keyspace } = this.#host;
+  protected check({ requestPut, requestRange }: etcd.RequestOp): ClusterError | undefined {
+    const { keyspace } = this.host;
     if (requestPut !== undefined) return checkPutInside(keyspace, requestPut);
     return requestRange && checkRevision(keyspace.versions, requestRange.revision);
   }
@@ -186,7 +206,7 @@ export class TxnPart implements Part {
   }
 
   *#replyTo({ operation, place }: Step): Work<Reply> {
-    const { versions } = this.#host.keyspace;
+    const { versions } = this.host.keyspace;
     const { requestRange, requestPut, requestDeleteRange } = operation;
     if (requestRange !== undefined) {
       const error = requestRange.revision > 0n && checkRevision(versions, requestRange.revision);
@@ -209,7 +229,7 @@ export class TxnPart implements Part {
 
   *#count(range: KeyRange, before: Place): Work<number> {
     let count = 0;
-    for (const batch of this.#host.keyspace.versions.batches(range)) {
+    for (const batch of this.host.keyspace.versions.batches(range)) {
       count += batch.filter((history) => history.rowBefore(before) !== undefined).length;
       yield;
     }

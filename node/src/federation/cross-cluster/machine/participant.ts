@@ -8,7 +8,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { sealBytes } from "@pyralog/chain/crypto";
 import type { HeightEvents } from "@pyralog/chain/modules";
 import { createAddress } from "@pyralog/chain/types";
-import type { CrossClusterState, PreparedPart } from "#cluster/machine";
+import { stage, type CrossClusterState, type PreparedPart } from "#cluster/machine";
 import type { Gap, Recalled } from "./gap.ts";
 
 /** Without events the cluster records its height this often, which bounds re-reading. */
@@ -41,6 +41,8 @@ export type ParticipantInput =
   | { readonly kind: "read"; readonly heights: HeightsRead }
   /** `recalled` is undefined where the state could not be queried. */
   | { readonly kind: "recalled"; readonly gap: Gap; readonly recalled: Recalled | undefined }
+  /** The shards may have voted on a part. */
+  | { readonly kind: "voted" }
   /** The proposed entry has been applied, or never will be. */
   | { readonly kind: "proposed" };
 
@@ -112,6 +114,8 @@ export class Participant {
       case "height":
         if (input.height > this.#tip) this.#tip = input.height;
         this.#isStuck = false;
+        return [];
+      case "voted":
         return [];
       case "proposed": {
         this.#isProposing = false;
@@ -278,7 +282,7 @@ export class Participant {
     if (!this.#isCaughtUp || this.#events.length > 0 || this.#isProposing) return [];
     this.#answers.clear();
     const waiting = this.#options.state().waiting();
-    const lacking = waiting.filter(({ isAnswered }) => !isAnswered);
+    const lacking = waiting.filter((one) => !one.isAnswered && one.stage !== stage.voting);
     const ids = new Set(lacking.map(({ part }) => part.id));
     for (const id of this.#given.keys()) if (!ids.has(id)) this.#given.delete(id);
     const parts = lacking.filter(({ part }) => {

@@ -109,7 +109,7 @@ export class LocalShard {
       watcher.cancel();
     }
     const prefixes = await parts.inSlices(parts.replicas.measure(written));
-    return { shard: this.shards.state.self, isReachable: true, prefixes };
+    return { shard: this.shards.state.self, isReachable: true, prefixes, inDoubt: [] };
   }
 
   /** On the leader: promotes this shard if the map moves a prefix here. */

@@ -54,7 +54,7 @@ export class Sharding {
 
   tick(): void {
     const { shards } = this.#local;
-    if (shards.isUnified) this.transactions.recovery.tick();
+    if (shards.isUnified) this.transactions.tick();
     if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
     this.#local.lead();
     if (shards.isRoot) this.#root.lead();
@@ -116,7 +116,7 @@ export class Sharding {
     const { shards } = this.#local;
     if (peer === shards.state.map.shards[0]?.id) {
       if (sync !== undefined) return reportWire.encode(await this.#local.sync(sync));
-      return etcd.shardLoadWire.encode(await this.#local.measure(measure?.sampleMs ?? 0));
+      return etcd.shardLoadWire.encode(await this.#load(measure?.sampleMs ?? 0));
     }
     if (!shards.isRoot || shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
     return this.#serveAsRoot(call);
@@ -150,12 +150,16 @@ export class Sharding {
   async #list(sampleMs: number): Promise<etcd.ShardsResponse> {
     const map = await this.#map();
     const loads = map.shards.map(async (shard, index): Promise<etcd.ShardLoad> => {
-      if (index === 0) return { ...(await this.#local.measure(sampleMs)), shard: shard.id };
+      if (index === 0) return { ...(await this.#load(sampleMs)), shard: shard.id };
       const asked = { shard, measure: { sampleMs }, timeoutMs: linkLimits.adminMsMax };
       const value = await attempt(callShard(this.#calls, asked));
       return { ...etcd.shardLoadWire.decode(value ?? emptyBytes), shard: shard.id };
     });
     return { ...this.described, map, loads: await Promise.all(loads) };
+  }
+
+  async #load(sampleMs: number): Promise<etcd.ShardLoad> {
+    return { ...(await this.#local.measure(sampleMs)), inDoubt: this.transactions.recovery.list() };
   }
 
   /** @throws ClusterError while a restored root cannot reach a shard */
@@ -180,7 +184,7 @@ export class Sharding {
     const report = await this.#reach(shard);
     if (report?.isMissingKeys === true) {
       if (!isDryRun) await this.#root.sync(shard, { acceptsLoss: true });
-      return [{ shard: shard.id, isReachable: true, prefixes: [] }];
+      return [{ shard: shard.id, isReachable: true, prefixes: [], inDoubt: [] }];
     }
     await this.#change(async (map) => {
       const partner = partnerOf(map, shard);

@@ -6,6 +6,7 @@ import {
   safeUint64,
   string,
   uint32,
+  uint64s,
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { decisionWire, partBodyWire } from "#cluster/shards";
@@ -27,6 +28,8 @@ export const commitCallWire = message("pyralog.replication.CommitCall", {
   progressOf: string(4),
   /** Refused unless all participants have finished what this shard has committed. */
   drain: bool(5),
+  /** To the root: ids of cross-cluster transactions; answered with those that have `Ended`. */
+  endedOf: uint64s(6),
 });
 export type CommitCall = MessageValue<typeof commitCallWire>;
 
@@ -35,3 +38,5 @@ export const progressWire = message("pyralog.replication.CommitProgress", {
   below: safeUint64(1),
   isWaiting: bool(2),
 });
+
+export const endedWire = message("pyralog.replication.Ended", { ids: uint64s(1) });

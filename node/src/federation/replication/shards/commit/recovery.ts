@@ -1,5 +1,6 @@
 /** A leader's duties: ends parts whose coordinator is gone, and forgets finished commits. */
-import { ClusterError } from "#cluster/mvcc";
+import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError, endless, keysOfRange } from "#cluster/mvcc";
 import {
   commitCommandWire,
   commitLimits,
@@ -26,6 +27,22 @@ export class Recovery {
   /** The parts that have waited for their decision for more than a second or two. */
   get inDoubt(): readonly Prepared[] {
     return this.#old.filter(({ reservation }) => this.#commits.prepared.get(reservation));
+  }
+
+  /** For the operator: the parts in doubt, and those that were aborted for it. */
+  list(): readonly etcd.PartInDoubt[] {
+    const { lostPartsMax, listedRangesMax, lostListedMs } = commitLimits;
+    const sinceMs = this.#links.parts.wallMs - lostListedMs;
+    const lost = this.#commits.prepared.lost().filter(({ lostAtMs }) => lostAtMs > sinceMs);
+    return [...this.inDoubt.slice(0, lostPartsMax), ...lost].map((part) => ({
+      decider: part.prepare.decider,
+      revision: part.reservation,
+      keys: part.writes
+        .filter(({ from }) => from < endless)
+        .slice(0, listedRangesMax)
+        .map(keysOfRange),
+      isAborted: part.lostAtMs > 0,
+    }));
   }
 
   get #commits(): Commits {
@@ -89,7 +106,7 @@ export class Recovery {
     links.parts.given.log.write("warn", "aborted transactions whose decision is lost", {
       count: lost.length,
       decider: links.shards.get(decider)?.name ?? decider,
-      remedy: "other shards may have their writes; pyralog cluster shard list shows the keys",
+      remedy: "other shards may have their writes; pyralog shard list shows the keys",
     });
   }
 

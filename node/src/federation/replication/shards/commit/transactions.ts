@@ -2,11 +2,12 @@
 import { emptyBytes, type Work } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
 import { ClusterError, DeferredAnswer, storedRules, type Outcome } from "#cluster/mvcc";
-import { commitLimits, partKind, reservationEnded, SplitTxn, txnPartWire } from "#cluster/shards";
+import { commitLimits, partKind, reservationEnded } from "#cluster/shards";
 import { hasCode } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { call } from "./ask.ts";
-import type { Plan } from "./attempt.ts";
+import { ChainDriver } from "./chain-driver.ts";
+import { commitTxn } from "./commit-txn.ts";
 import { Coordinator } from "./coordinator.ts";
 import { commitCallWire, progressWire } from "./messages.ts";
 import { Participant } from "./participant.ts";
@@ -17,27 +18,37 @@ type Request = Partial<etcd.InternalRaftRequest>;
 export class Transactions {
   readonly coordinator: Coordinator;
   readonly recovery: Recovery;
+  readonly #chain: ChainDriver;
   readonly #links: ShardLinks;
 
   constructor(links: ShardLinks) {
     this.#links = links;
     this.coordinator = new Coordinator(links);
     this.recovery = new Recovery(links);
+    this.#chain = new ChainDriver(links, this.coordinator);
     const participant = new Participant(links);
     links.handle("commit", (body) => {
       const asked = commitCallWire.decode(body, storedRules);
       if (asked.progressOf !== "") return this.recovery.progressOf(asked.progressOf);
+      if (asked.endedOf.length > 0) return this.#chain.ended(asked.endedOf);
       return asked.drain ? this.recovery.drain().then(() => emptyBytes) : participant.serve(asked);
     });
   }
 
+  tick(): void {
+    this.recovery.tick();
+    this.#chain.tick();
+  }
+
   /** A transaction or a deletion, whose permissions the caller has checked. @throws ClusterError */
   async write({ txn, deleteRange }: Request): Promise<Outcome> {
-    const { parts } = this.#links;
     const success = [{ ...etcd.requestOpWire.empty(), requestDeleteRange: deleteRange }];
     const whole = txn ?? { compare: [], success, failure: [] };
-    const { plan, decision, responses } = await this.coordinator.run(() => this.#plan(whole));
-    const response = await parts.inSlices(plan.split.join(decision, responses));
+    const given = { links: this.#links, coordinator: this.coordinator };
+    const { response, revision } = await commitTxn(given, {
+      txn: whole,
+      partOf: (body) => ({ kind: partKind.txn, body }),
+    });
     const deleted = response.responses[0]?.responseDeleteRange;
     const answer =
       txn === undefined && deleted !== undefined
@@ -46,7 +57,7 @@ export class Transactions {
             ...encoderOf(etcd.deleteRangeResponseWire, deleted),
           })
         : new DeferredAnswer({ kind: "txn", ...encoderOf(etcd.txnResponseWire, response) });
-    return Object.assign(answer, { revision: decision.revision });
+    return Object.assign(answer, { revision });
   }
 
   /** Waits while a prepared part locks keys of this shard's request, for a second at most. */
@@ -77,18 +88,6 @@ export class Transactions {
         );
       }
     }
-  }
-
-  async #plan(txn: etcd.TxnRequest): Promise<Plan & { readonly split: SplitTxn }> {
-    const { shards, parts } = this.#links;
-    const split = new SplitTxn((range) => shards.piecesOf(range));
-    await parts.inSlices(split.split(txn));
-    const bodies = [...split.parts].map(([shard, part]) => {
-      const body = txnPartWire.encode({ ...part, parents: split.parents });
-      return [shard, { kind: partKind.txn, body }] as const;
-    });
-    const needsResponse = split.needsResponse.bind(split);
-    return { split, parts: new Map(bodies), needsResponse };
   }
 }
 

@@ -1,0 +1,144 @@
+import assert from "node:assert/strict";
+import { etcd } from "@pyralog/chain/codec";
+import { restoredNote, stage } from "#cluster/machine";
+import {
+  aGrantOf,
+  aHeight,
+  anOutcome,
+  aPart,
+  isEqual,
+} from "../../../cluster/machine/cross-cluster/a-height.ts";
+import { keyOf, recordOf } from "../a-federation.ts";
+import { del, get, put, threeShards } from "./three-shards.ts";
+
+/** The root, with a, b and d on three shards. The test plays the chain. */
+function chained(test) {
+  return threeShards(async (federation) => {
+    const { c0, sites, until } = federation;
+    await c0.backend.propose(aGrantOf("/p/"));
+    for (const record of ["a=1", "b=1", "d=1"]) await c0.put(record);
+    let height = 0;
+    const block = (events) => c0.backend.propose(aHeight(++height, events));
+    const { across } = c0.backend.machine;
+    const partOf = (id) => across.waiting().find(({ part }) => part.id === BigInt(id));
+    const vote = async (id, txn) => {
+      await block({ parts: [aPart(id, txn)] });
+      await until(() => partOf(id).stage !== stage.voting);
+      return partOf(id).isYes ? "yes" : partOf(id).reason;
+    };
+    const ended = () =>
+      until(
+        () =>
+          across.waiting().length === 0 &&
+          sites.every(({ backend }) => backend.machine.shards.commits.holds.isEmpty),
+      );
+    const values = async (...names) =>
+      (await Promise.all(names.map((one) => c0.get(one)))).map(recordOf);
+    await test({ ...federation, block, partOf, vote, ended, values });
+  });
+}
+
+const transfer = { compare: [isEqual("/p/b", "1")], success: [put("a=2"), put("b=2"), put("d=2")] };
+
+describe("a cross-cluster transaction on several shards", () => {
+  it(
+    "locks their keys from the vote on, and writes them at one revision",
+    chained(async ({ c0, c1, block, partOf, vote, ended, values }) => {
+      const success = [...transfer.success, get("a-e"), del("f-h")];
+      assert.equal(await vote(1, { ...transfer, success }), "yes");
+      const { reads, keysHeld } = partOf(1);
+      assert.deepEqual(reads.responses[3].responseRange.kvs.map(recordOf), ["a=1", "b=1", "d=1"]);
+      assert.equal(keysHeld, 4);
+      await assert.rejects(c1.put("b=3"), { code: "KEY_HELD" });
+      await assert.rejects(c1.txn({ success: [put("f=3"), put("c=3")] }), { code: "KEY_HELD" });
+      assert.deepEqual(await values("a", "b", "d"), ["a=1", "b=1", "d=1"]);
+      await block({ outcomes: [anOutcome(1, true)] });
+      await ended();
+      assert.deepEqual(await values("a", "b", "d"), ["a=2", "b=2", "d=2"]);
+      const kvs = await Promise.all(["a", "b", "d"].map((name) => c0.get(name)));
+      assert.equal(new Set(kvs.map(({ modRevision }) => modRevision)).size, 1);
+    }),
+  );
+
+  it(
+    "unlocks them after an abort",
+    chained(async ({ c1, block, vote, ended, values }) => {
+      assert.equal(await vote(1, transfer), "yes");
+      await block({ outcomes: [anOutcome(1, false)] });
+      await ended();
+      await c1.put("b=3");
+      assert.deepEqual(await values("a", "b", "d"), ["a=1", "b=3", "d=1"]);
+    }),
+  );
+
+  it(
+    "sees the commit of the same block, also on the root's keys alone",
+    chained(async ({ block, partOf, vote, until }) => {
+      await vote(1, transfer);
+      const parts = ["a", "b"].map((name, at) =>
+        aPart(2 + at, { compare: [isEqual(`/p/${name}`, "2")], success: [put(`${name}=3`)] }),
+      );
+      await block({ outcomes: [anOutcome(1, true)], parts });
+      await until(() => partOf(2).isYes && partOf(3).isYes);
+    }),
+  );
+
+  it(
+    "is voted down with the reasons of one shard, or if a shard is away",
+    chained(async ({ c2, isolate, vote }) => {
+      assert.equal(await vote(1, { ...transfer, compare: [isEqual("/p/d", "0")] }), "compare");
+      assert.equal(await vote(2, { success: [put("b1", { ignoreValue: true })] }), "missing");
+      assert.equal(await vote(3, { success: [put("b=2"), put("/q=2")] }), "permission");
+      assert.equal(await vote(4, { ...transfer, deadline: 500n }), "deadline");
+      assert.equal(await vote(5, { success: [put("b=2")] }), "yes");
+      assert.equal(await vote(6, transfer), "held");
+      isolate(c2);
+      assert.equal(await vote(7, { success: [put("d=2")] }), "shard");
+    }),
+  );
+
+  it(
+    "is written once a shard returns",
+    chained(async ({ c2, isolate, network, sleep, block, vote, ended, values }) => {
+      await vote(1, transfer);
+      isolate(c2);
+      await block({ outcomes: [anOutcome(1, true)] });
+      await sleep(8_000);
+      network.heal();
+      await ended();
+      assert.deepEqual(await values("a", "b", "d"), ["a=2", "b=2", "d=2"]);
+    }),
+  );
+
+  it(
+    "is not written twice on other shards by a root that replays the chain",
+    chained(async ({ c0, block, vote, ended, values }) => {
+      await vote(1, transfer);
+      await block({ outcomes: [anOutcome(1, true)] });
+      await ended();
+      // The backup's value at the root, and a later one at c1.
+      for (const record of ["a=1", "b=later"]) await c0.put(record);
+      c0.backend.machine.load([restoredNote.key, restoredNote.value]);
+      c0.backend.machine.across.loaded();
+      await block({ parts: [aPart(1, { ...transfer, bound: etcd.boundAnswer.yes })] });
+      await block({ outcomes: [anOutcome(1, true)], isCurrent: true });
+      await ended();
+      assert.deepEqual(await values("a", "b"), ["a=2", "b=later"]);
+    }),
+  );
+
+  it(
+    "deletes a locked key whose lease has ended",
+    chained(async ({ c1, block, vote, ended }) => {
+      const leaseGrant = { id: 7n, ttl: 600n };
+      await c1.backend.propose({ leaseGrant });
+      await c1.putWith(put("b=1", { lease: 7n }).requestPut);
+      await vote(1, { compare: transfer.compare, success: [put("d=2")] });
+      await c1.backend.propose({ leaseRevoke: { id: 7n } });
+      assert.equal((await c1.range({ key: keyOf("b") })).count, 1n);
+      await block({ outcomes: [anOutcome(1, true)] });
+      await ended();
+      assert.equal((await c1.range({ key: keyOf("b") })).count, 0n);
+    }),
+  );
+});

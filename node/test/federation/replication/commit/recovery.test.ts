@@ -1,0 +1,188 @@
+import assert from "node:assert/strict";
+import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import { alarmType } from "#cluster/mvcc";
+import { commitCommandWire } from "#cluster/shards";
+import { isEqual } from "../../../cluster/machine/cross-cluster/a-height.ts";
+import { activeActive, federated, keyOf, recordOf } from "../a-federation.ts";
+import { administer, del, put, threeShards } from "./three-shards.ts";
+
+const commitsOf = ({ backend }) => backend.machine.shards.commits;
+const both = { success: [put("b=2"), put("d=2")] };
+
+/** Calls `seen` with each command of the two-phase commit, before the shard applies it. */
+function intercept({ backend }, seen) {
+  const propose = backend.propose.bind(backend);
+  backend.propose = async (request) => {
+    const { topic, body } = request.shardEntry ?? {};
+    if (topic === "commit") await seen(commitCommandWire.decode(body), request);
+    return propose(request);
+  };
+}
+
+/** c2 commits b and d, and is cut off before c1 learns of it. */
+async function commitUnheard({ c2, isolate }) {
+  intercept(c2, ({ decide }) => decide && isolate(c2));
+  return await c2.txn(both);
+}
+
+async function inDoubtAt(site) {
+  const { loads } = await administer(site, { action: "list" });
+  return loads
+    .flatMap(({ inDoubt }) => inDoubt)
+    .map(({ decider, isAborted, keys }) => [decider, isAborted, textFromBytes(keys[0].key)]);
+}
+
+describe("a transaction across shards", () => {
+  it(
+    "takes three entries for two shards, and leaves no state behind",
+    threeShards(async ({ c1, c2, sites, sleep, until }) => {
+      let entries = 0;
+      for (const site of sites) intercept(site, () => entries++);
+      await c2.txn(both);
+      await sleep(100);
+      assert.deepEqual([entries, commitsOf(c1).prepared.size], [3, 0]);
+      assert.equal(commitsOf(c2).decisions.slots.length, 1);
+      await until(() => commitsOf(c2).decisions.slots.length === 0);
+    }),
+  );
+
+  it(
+    "is retried inside the cluster after conflicts, from every shard",
+    threeShards(async ({ c0, sites }) => {
+      const orders = [
+        ["a", "b", "d"],
+        ["d", "b"],
+        ["b", "a"],
+      ];
+      const writes = sites.flatMap((site) =>
+        [...orders, ...orders, ["b"]].map((names) =>
+          site.txn({ success: names.map((name) => put(`${name}=1`)) }),
+        ),
+      );
+      await Promise.all(writes);
+      assert.equal((await c0.get("b")).version, BigInt(writes.length));
+    }),
+  );
+
+  it(
+    "locks its keys while the decider is away, names it, and then commits",
+    threeShards(async (federation) => {
+      const { c0, c1, network, until } = federation;
+      const { header } = await commitUnheard(federation);
+      await assert.rejects(c1.put("b=3"), { code: "KEY_LOCKED", message: /: c2$/ });
+      await assert.rejects(c0.txn({ compare: [isEqual("/p/b", "2")], success: [put("f=3")] }), {
+        code: "KEY_LOCKED",
+      });
+      await c1.put("f=1");
+      assert.deepEqual(await inDoubtAt(c0), [["id-c2", false, "/p/b"]]);
+      network.heal();
+      await until(() => commitsOf(c1).prepared.size === 0);
+      assert.equal((await c1.get("b")).modRevision, header.revision);
+      assert.deepEqual(await inDoubtAt(c0), []);
+    }),
+  );
+
+  it(
+    "is never committed once a participant has asked the decider",
+    threeShards(async ({ c1, c2, until }) => {
+      let decides = 0;
+      intercept(c2, async ({ decide }) => {
+        if (decide === undefined || decides++ > 0) return;
+        await until(() => commitsOf(c1).prepared.size === 0);
+      });
+      await c2.txn(both);
+      assert.equal(decides, 2);
+      assert.deepEqual([(await c1.get("b")).version, (await c2.get("d")).version], [1n, 1n]);
+    }),
+  );
+
+  it(
+    "is applied once, and answered in full, if the decider's answer is lost",
+    threeShards(async ({ c0, c2 }) => {
+      await c0.put("d=1");
+      intercept(c2, ({ decide }) => void (c0.losesAnswer ||= decide !== undefined));
+      const { responses } = await c0.txn({ success: [put("b=2"), del("d", true)] });
+      assert.deepEqual(responses[1].responseDeleteRange.prevKvs.map(recordOf), ["d=1"]);
+      assert.equal((await c0.get("b")).version, 1n);
+    }),
+  );
+
+  it(
+    "names an unreachable shard, and writes nothing",
+    threeShards(async ({ c0, c2, isolate }) => {
+      isolate(c2);
+      const success = [put("a=2"), ...both.success];
+      await assert.rejects(c0.txn({ success }), { code: "REPLICA_UNREACHABLE", message: /c2/ });
+      for (const name of ["a", "b"]) assert.equal((await c0.range({ key: keyOf(name) })).count, 0n);
+    }),
+  );
+
+  it(
+    "is aborted, and listed, when its decider is removed by force",
+    threeShards(async (federation) => {
+      const { c0, c1 } = federation;
+      await commitUnheard(federation);
+      await administer(c0, { action: "remove", shard: "c2", isForced: true });
+      await c1.put("b=3");
+      assert.equal((await c1.get("b")).version, 1n);
+      assert.deepEqual(await inDoubtAt(c0), [["id-c2", true, "/p/b"]]);
+    }),
+  );
+
+  it(
+    "keeps its decider from an ordinary removal until all have its decision",
+    threeShards(async ({ c0, c1, c2, network }) => {
+      const cut = () => network.cut((one, other) => one === "id-c1" && other === "id-c2");
+      intercept(c2, ({ decide }) => decide && cut());
+      await c2.txn(both);
+      await administer(c0, { action: "move", shard: "c0", prefix: bytesFromText("/p/d") });
+      const remove = () => administer(c0, { action: "remove", shard: "c2" });
+      await assert.rejects(remove(), { code: "SHARD_BUSY", message: /c1/ });
+      network.heal();
+      await c1.put("b=3");
+      await remove();
+      assert.equal((await c1.get("b")).version, 2n);
+    }),
+  );
+
+  it(
+    "is refused as a whole by a full shard or a replicated prefix",
+    threeShards(async ({ c0, c1, c2 }) => {
+      const alarm = { action: etcd.alarmAction.activate, memberId: 1n, alarm: alarmType.noSpace };
+      await c1.backend.propose({ alarm });
+      await assert.rejects(c2.txn(both), { code: "SPACE_EXCEEDED" });
+      await c2.txn({ success: [del("b"), put("d=1")] });
+      await c0.add({ prefix: keyOf("g"), mode: activeActive, peers: ["c1"] });
+      await assert.rejects(c2.txn({ success: [put("d=2"), put("g=2")] }), {
+        code: "REPLICA_SPANS_HOMES",
+      });
+      assert.equal(recordOf(await c2.get("d")), "d=1");
+    }),
+  );
+
+  it(
+    "ignores a command that is not one",
+    threeShards(async ({ c1 }) => {
+      const { links } = c1.replicator.sharding;
+      await assert.rejects(links.command("commit", Uint8Array.of(0xff)), {
+        code: "REPLICA_PEER_INVALID",
+      });
+    }),
+  );
+
+  it(
+    "asks for an upgrade while a shard is at the first feature level",
+    federated(
+      async ({ c0, c1, c2 }) => {
+        for (const site of [c2, c1]) {
+          await site.replicator.sharding.join("c0");
+          await administer(c0, { action: "add", shard: site.name });
+        }
+        await administer(c0, { action: "move", shard: "c1", prefix: keyOf("b") });
+        await assert.rejects(c0.txn(both), { code: "SHARDS_SPANNED", message: /upgrade all/ });
+      },
+      { old: ["c2"] },
+    ),
+  );
+});
