@@ -34,7 +34,7 @@ import { discoveryLimits } from "#federation/discovery";
 import { signGroupLimits } from "#failover";
 import { replicaLimits } from "#cluster/replicas";
 import { commitLimits } from "#cluster/shards";
-import { linkLimits } from "#federation/replication";
+import { linkLimits, shardReadLimits } from "#federation/replication";
 import { bootstrapLimits } from "#bootstrap";
 import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
@@ -88,6 +88,7 @@ const defaults = {
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
   "node/federation/replication": linkLimits,
+  "node/federation/replication, reads": shardReadLimits,
   "node/api/etcd": etcdLimits,
   "node/cluster/external-etcd": externalEtcdLimits,
   "node/api/ethereum": ethereumLimits,

@@ -62,6 +62,8 @@ export const shardMapWire = message("pyralog.cluster.v1.ShardMap", {
     9,
     message("pyralog.cluster.v1.ShardRange", { key: bytes(1), end: bytes(2), shard: string(3) }),
   ),
+  /** If shards had histories of their own, the first revision that all share; otherwise zero. */
+  unifiedAt: safeUint64(15),
 });
 export type ShardMap = MessageValue<typeof shardMapWire>;
 

@@ -3,10 +3,11 @@
  * and its next events are read once the client has taken the last ones.
  */
 import { once } from "node:events";
+import { defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { textWithStatus } from "@pyralog/grpc";
 import { checkWatchRequest, ClusterError, type Watcher } from "#cluster/mvcc";
-import type { RemoteWatcher } from "#federation/replication";
+import type { MergedWatcher, RemoteWatcher } from "#federation/replication";
 import type { ClusterHandler } from "./cluster-handler.ts";
 import { fragmentsOf } from "./fragments.ts";
 import { localWatcher } from "./local-watcher.ts";
@@ -18,7 +19,11 @@ interface Watch {
   readonly request: etcd.WatchCreateRequest;
   watcher: Watcher;
   /** Set if the keys belong to a remote prefix. */
-  readonly remote: RemoteWatcher | undefined;
+  remote?: RemoteWatcher | undefined;
+  /** Set in a unified cluster, for other keys. */
+  merged?: MergedWatcher;
+  /** The revision of the last event that was sent. */
+  sent: number;
   /** Whether nothing was sent for this watch since the last progress check. */
   isQuiet: boolean;
 }
@@ -35,6 +40,8 @@ export class WatchStream {
   readonly #controls: etcd.WatchResponse[] = [];
   #nextId = 0n;
   #isProgressAsked = false;
+  /** In a unified cluster: the revision that answers a progress request once all have passed it. */
+  #progressDue: number | undefined;
   #isOver = false;
   #wakeSender: (() => void) | undefined;
   #wakeReceiver: (() => void) | undefined;
@@ -73,7 +80,7 @@ export class WatchStream {
       if (request === undefined || this.#isOver) return;
       if (request.createRequest !== undefined) await this.#create(request.createRequest);
       if (request.cancelRequest !== undefined) this.#cancel(request.cancelRequest.watchId);
-      if (request.progressRequest !== undefined) this.#isProgressAsked = true;
+      if (request.progressRequest !== undefined) await this.#askProgress();
       this.#wakeSender?.();
     }
   }
@@ -91,7 +98,8 @@ export class WatchStream {
         await this.#sendNext(watch);
         continue;
       }
-      if (this.#isProgressAsked) {
+      if (this.#answerMergedProgress()) continue;
+      if (this.#isProgressAsked && this.#progressDue === undefined) {
         await this.#answerProgress();
         continue;
       }
@@ -107,25 +115,64 @@ export class WatchStream {
       this.#control({ watchId: noWatchId, created: true, canceled: true, cancelReason });
     const refusal = this.#refusalOf(asked);
     if (refusal !== undefined) return refuse(refusal);
-    const wake = (): void => {
-      this.#ready.add(watch);
-      this.#wakeSender?.();
-    };
-    let remote: RemoteWatcher | undefined;
+    let watch: Watch | undefined;
+    const wake = (): void => watch && this.#wake(watch);
     try {
-      if (this.#isRemote(asked)) remote = await this.#handler.replicator?.watch(asked, wake);
+      const isHere = !this.#isUnified(asked) && !this.#isRemote(asked);
+      const source = isHere
+        ? { watcher: localWatcher(this.#handler.backend.machine, { request: asked, wake }) }
+        : await this.#open(asked, wake);
+      if (this.#isOver) return source.watcher.cancel();
+      const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
+      watch = { ...source, id, request: asked, sent: 0, isQuiet: false };
     } catch (error) {
       if (error instanceof ClusterError) return refuse(error.message);
       throw error;
     }
-    if (this.#isOver) return;
-    const id = asked.watchId === 0n ? this.#freeId() : asked.watchId;
-    const watcher = remote ?? localWatcher(this.#handler.backend.machine, { request: asked, wake });
-    const watch: Watch = { id, request: asked, watcher, remote, isQuiet: false };
-    this.#watches.set(id, watch);
+    this.#watches.set(watch.id, watch);
     this.#handler.watchQuota.take(asked);
+    this.#reachDue(watch);
+    this.#control({ watchId: watch.id, created: true }, (watch.merged ?? watch.remote)?.createdAt);
+  }
+
+  async #open(
+    request: etcd.WatchCreateRequest,
+    wake: () => void,
+  ): Promise<Pick<Watch, "watcher" | "merged" | "remote">> {
+    const replicator = defined(this.#handler.replicator, "keys elsewhere need a replicator");
+    if (this.#isUnified(request)) {
+      const merged = await replicator.sharding.reads.watch(request, wake);
+      return { watcher: merged, merged };
+    }
+    const remote = await replicator.watch(request, wake);
+    return { watcher: remote, remote };
+  }
+
+  #wake(watch: Watch): void {
+    this.#merge(watch);
     this.#ready.add(watch);
-    this.#control({ watchId: id, created: true }, remote?.createdAt);
+    this.#wakeSender?.();
+  }
+
+  /** A watch from before the shards were unified goes on as one that can follow its keys. */
+  #merge(watch: Watch): void {
+    const { request, watcher } = watch;
+    const reads = this.#handler.replicator?.sharding.reads;
+    if (watch.merged !== undefined || reads === undefined || !this.#isUnified(request)) return;
+    // Another cluster's revisions do not continue here.
+    if (watch.remote?.isOfShard === false) return;
+    const merged = reads.resume(request, {
+      revision: watcher.progress(),
+      wake: () => this.#wake(watch),
+    });
+    watcher.cancel();
+    Object.assign(watch, { watcher: merged, merged, remote: undefined });
+  }
+
+  #isUnified({ key, rangeEnd }: etcd.WatchCreateRequest): boolean {
+    const { replicator, backend } = this.#handler;
+    if (replicator === undefined || !backend.machine.replicas.routes.shards.isUnified) return false;
+    return replicator.isUnified({ range: { ...etcd.rangeRequestWire.empty(), key, rangeEnd } });
   }
 
   #isRemote({ key, rangeEnd }: etcd.WatchCreateRequest): boolean {
@@ -135,8 +182,9 @@ export class WatchStream {
   }
 
   /** A watch ends when its keys move to another home, which has different revisions. */
-  #endOf({ remote, request }: Watch): ClusterError | undefined {
-    if (remote !== undefined) return remote.error;
+  #endOf({ remote, merged, request }: Watch): ClusterError | undefined {
+    const elsewhere = merged ?? remote;
+    if (elsewhere !== undefined) return elsewhere.error;
     return this.#isRemote(request) ? new ClusterError("REPLICA_WATCH_MOVED") : undefined;
   }
 
@@ -190,6 +238,7 @@ export class WatchStream {
   /** Sends one batch for one watch, which then goes to the back of the queue. */
   async #sendNext(watch: Watch): Promise<void> {
     this.#ready.delete(watch);
+    this.#merge(watch);
     const cancelReason = this.#endOf(watch)?.message;
     if (cancelReason !== undefined) {
       this.#remove(watch.id);
@@ -211,6 +260,7 @@ export class WatchStream {
     const { events, revision } = batch;
     // Clients would treat a response without events as a progress notification.
     if (events.length === 0) return;
+    watch.sent = Number(events.at(-1)?.kv?.modRevision ?? 0n);
     const response = this.#response({ watchId: watch.id, events }, revision);
     const isWhole = !watch.request.fragment;
     for (const part of isWhole ? [response] : fragmentsOf(response, limits.messageBytesMax)) {
@@ -218,11 +268,45 @@ export class WatchStream {
     }
   }
 
+  /** The client may have read its revision on any shard, through any node. */
+  async #askProgress(): Promise<void> {
+    const { replicator } = this.#handler;
+    if (replicator !== undefined && replicator.revisionFloor > 0)
+      await replicator.sharding.reads.latest();
+    this.#isProgressAsked = true;
+  }
+
+  /** Returns whether the watches have passed the revision that is due, and the answer is queued. */
+  #answerMergedProgress(): boolean {
+    const due = this.#progressDue;
+    if (due === undefined) return false;
+    const watches = [...this.#watches.values()];
+    let [common, sent] = [Number.POSITIVE_INFINITY, 0];
+    for (const watch of watches) {
+      common = Math.min(common, watch.merged?.progress() ?? common);
+      sent = Math.max(sent, watch.sent);
+    }
+    if (common < due) return false;
+    this.#progressDue = undefined;
+    if (watches.some(({ request }) => request.startRevision > common)) return true;
+    // A client resumes every watch after a common revision, so none may be ahead of it.
+    if (watches.length > 0 && common >= sent && watches.every(({ merged }) => merged)) {
+      this.#control({ watchId: noWatchId }, common);
+    } else
+      for (const { id, watcher } of watches) this.#control({ watchId: id }, watcher.progress());
+    return true;
+  }
+
   /** Answers a progress request, once all watches of the stream are up to date. */
   async #answerProgress(): Promise<void> {
     this.#isProgressAsked = false;
     const { revision } = this.#handler.backend.machine;
     const watches = [...this.#watches.values()];
+    if (watches.some(({ merged }) => merged !== undefined)) {
+      this.#progressDue = this.#handler.replicator?.revisionFloor ?? 0;
+      for (const watch of watches) this.#reachDue(watch);
+      return;
+    }
     if (watches.some(({ remote }) => remote !== undefined)) {
       // Remote watches have different revisions, so report each watch separately.
       for (const { id, watcher } of watches) this.#control({ watchId: id }, watcher.progress());
@@ -231,6 +315,11 @@ export class WatchStream {
     const isAhead = watches.some(({ request }) => request.startRevision > BigInt(revision));
     if (watches.length === 0 || isAhead) return;
     await this.#call.send(this.#response({ watchId: noWatchId }, revision));
+  }
+
+  #reachDue(watch: Watch): void {
+    watch.merged?.reach(this.#progressDue ?? 0);
+    this.#ready.add(watch);
   }
 
   #tellProgress(): void {

@@ -1,5 +1,5 @@
 /** Expires leases, compacts history older than an hour, and answers followers' requests. */
-import { ClusterError, LeaseClock } from "#cluster/mvcc";
+import { ClusterError, endless, LeaseClock } from "#cluster/mvcc";
 import type { Clock } from "#ports";
 import type { Group } from "./group.ts";
 import { RevisionHistory } from "./revision-history.ts";
@@ -44,8 +44,10 @@ export class LeaderDuties {
     if (now - this.#leasesMs < leasesEveryMs) return;
     this.#leasesMs = now;
     this.#endLeases(now);
-    const { revision, compactRevision } = this.#state.machine;
-    const old = this.#history.compactTo(revision, now);
+    const { revision, compactRevision, shards } = this.#state.machine;
+    // Watches have yet to get the writes of a prepared transaction.
+    const reserved = shards.reservations.lowestIn({ from: "", to: endless });
+    const old = this.#history.compactTo(Math.min(revision, reserved - 1), now);
     if (old === undefined || old <= compactRevision) return;
     this.#order({ compaction: { revision: BigInt(old), physical: false } });
   }

@@ -88,4 +88,4 @@ export { joined, joinUnsaved, nothingUnsaved, type UnsavedIndex } from "./versio
 export { recordsIn, spanOf, type Place, type Row, type Written } from "./version-records.ts";
 export type { StorageOptions, VersionStorage } from "./version-storage.ts";
 export { keysPerStep, Versions, type Numbering, type VersionObserver } from "./versions.ts";
-export { Watches, type Watcher } from "./watches.ts";
+export { Watches, type WatchBatch, type Watcher } from "./watches.ts";

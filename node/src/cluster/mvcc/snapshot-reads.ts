@@ -4,8 +4,9 @@
  */
 import { finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { Writer, type etcd, type Message } from "@pyralog/chain/codec";
+import { holdsBefore } from "./compare.ts";
 import { ClusterError } from "./errors.ts";
-import type { KeyRange } from "./key-range.ts";
+import { keyRange, type KeyRange } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
 import {
   checkRevision,
@@ -17,6 +18,7 @@ import {
 import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
 import { touchedKeys } from "./touched-keys.ts";
 import { transact } from "./transaction.ts";
+import { readPage, recordTag, type PageBounds, type RangePage } from "./store/read-page.ts";
 import type { Pin } from "./store/version-cleaner.ts";
 import type { Versions } from "./versions.ts";
 
@@ -85,6 +87,24 @@ export class SnapshotReads {
     return this.#pinned(this.#txn(request, header), { compactRevision, ranges });
   }
 
+  /** @throws ClusterError, also from any of its steps */
+  page(request: etcd.RangeRequest, bounds: PageBounds): Work<RangePage> {
+    const { versions } = this.#keyspace;
+    const read = this.#readOf(request);
+    const pinned = { compactRevision: versions.compactRevision, ranges: () => [read.range] };
+    return this.#pinned(readPage(versions, { read, ...bounds }), pinned);
+  }
+
+  /** Evaluates a compare at a past revision. @throws as `page` */
+  holdsAt(compare: etcd.Compare, revision: number): Work<boolean> {
+    const { versions } = this.#keyspace;
+    const error = checkRevision(versions, BigInt(revision));
+    if (error !== undefined) throw error;
+    const work = holdsBefore(this.#keyspace, { compare, before: { main: revision + 1, sub: 0 } });
+    const ranges = (): readonly KeyRange[] => [keyRange(compare.key, compare.rangeEnd)];
+    return this.#pinned(work, { compactRevision: versions.compactRevision, ranges });
+  }
+
   /** Revision zero means the current one. The caller must close the scan. @throws ClusterError */
   scan(revision: bigint): Scan {
     return new Scan(this.#keyspace.versions, { revision, isReplaced: () => this.#isClosed });
@@ -116,10 +136,10 @@ export class SnapshotReads {
     return yield* new ReplyEncoder(this.#keyspace.versions).encode(reply.value, header);
   }
 
-  *#pinned(
-    work: Encoding,
+  *#pinned<Value>(
+    work: Work<Value>,
     read: { compactRevision: number; ranges: () => Iterable<KeyRange> },
-  ): Encoding {
+  ): Work<Value> {
     const pin = this.#keyspace.versions.pin(read.compactRevision);
     if (pin === undefined) throw new ClusterError("REVISION_COMPACTED");
     try {
@@ -151,8 +171,6 @@ function rangesOf(reply: Reply): readonly KeyRange[] {
   return reply.kind === "deleteRange" && reply.previous ? [reply.previous.range] : [];
 }
 
-/** Field 2 of a RangeResponse. */
-const recordTag = 0x12;
 /** A page ends at any bound, so that making one takes a millisecond or two. */
 const pageBytes = 192 * 1024;
 const pageKeys = 2000;

@@ -21,9 +21,9 @@ export type WatchBatch =
 export interface Watcher {
   /**
    * Returns the events of as many whole revisions as fit, at least one. Returns undefined when all
-   * are delivered; `wake` signals when to call again.
+   * are delivered; `wake` signals when to call again. `subs` gets each event's place in its revision.
    */
-  take(bytesMax: number): WatchBatch | undefined;
+  take(bytesMax: number, subs?: number[]): WatchBatch | undefined;
   /** The revision up to which all events are delivered. */
   progress(): number;
   cancel(): void;
@@ -37,6 +37,11 @@ interface Watch {
   position: number;
   /** The watch is up to date: any matching change would have woken it. */
   isIdle: boolean;
+}
+
+interface Asked {
+  readonly bytesMax: number;
+  readonly subs: number[] | undefined;
 }
 
 const firstKey = new Uint8Array(1);
@@ -73,7 +78,7 @@ export class Watches {
     this.#byRange.add(range, watch);
     this.#affected?.add(watch);
     return {
-      take: (bytesMax) => this.#take(watch, bytesMax),
+      take: (bytesMax, subs) => this.#take(watch, { bytesMax, subs }),
       progress: () => {
         const revision = this.#settled(watch);
         return watch.isIdle ? revision : Math.min(watch.position - 1, revision);
@@ -161,7 +166,7 @@ export class Watches {
     for (const { wake } of this.#watches) wake();
   }
 
-  #take(watch: Watch, bytesMax: number): WatchBatch | undefined {
+  #take(watch: Watch, asked: Asked): WatchBatch | undefined {
     const { compactRevision, revision } = this.#versions;
     watch.isIdle ||= watch.position > revision;
     if (watch.isIdle) return undefined;
@@ -172,7 +177,7 @@ export class Watches {
     const settled = this.#settled(watch);
     if (settled < revision) this.#held.add(watch);
     if (watch.position > settled) return undefined;
-    const batch = this.#read(watch, { bytesMax, settled });
+    const batch = this.#read(watch, { ...asked, settled });
     watch.position = batch.revision + 1;
     watch.isIdle = batch.events.length === 0 && batch.revision === revision;
     return watch.isIdle ? undefined : batch;
@@ -181,7 +186,7 @@ export class Watches {
   /** Events from the position on, up to the end of a revision. */
   #read(
     watch: Watch,
-    { bytesMax, settled }: { readonly bytesMax: number; readonly settled: number },
+    { bytesMax, subs, settled }: Asked & { readonly settled: number },
   ): WatchBatch & { readonly kind: "events" } {
     const events: etcd.Event[] = [];
     let bytes = 0;
@@ -200,6 +205,7 @@ export class Watches {
       seen++;
       if (!isInside(watch.range, version.history.key) || isFiltered(watch, version)) continue;
       events.push(this.#eventOf(watch, version));
+      subs?.push(version.sub);
       bytes += version.bytes;
     }
     return { kind: "events", events, revision: settled };

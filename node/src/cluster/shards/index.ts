@@ -31,6 +31,7 @@ export {
   ShardShare,
   type TableEntry,
 } from "./backup/merged-table.ts";
+export { joinRanges, pieceRequest } from "./join-ranges.ts";
 export { reservationEnded, type Reservations } from "./reservations.ts";
 export { ShardMachine } from "./shard-machine.ts";
 export type { ShardTopic } from "./shard-part.ts";

@@ -6,5 +6,7 @@
 export { linkLimits } from "./limits.ts";
 export type { RemoteWatcher } from "./remote-watcher.ts";
 export { Replicator } from "./replicator.ts";
+export { shardReadLimits } from "./shards/reads/limits.ts";
+export type { MergedWatcher } from "./shards/reads/merged-watcher.ts";
 export type { ShardAction } from "./shards/sharding.ts";
 export { replicationMetrics, shardCommitMetrics, shardMoveMetrics } from "./metrics.ts";

@@ -18,6 +18,8 @@ export class RemoteWatcher implements Watcher {
   /** The home's revision when the watch began. */
   createdAt = 0;
   error: ClusterError | undefined;
+  /** Whether the home is a shard of this cluster. */
+  isOfShard = false;
   readonly #watching: Watching;
   /** The next revision to deliver. */
   #position = 0;
@@ -81,6 +83,7 @@ export class RemoteWatcher implements Watcher {
     const route = parts.replicas.routes.routeOf({ range }, "read");
     if (route.kind === "refused") throw route.error;
     if (route.value.kind === "local") throw new ClusterError("REPLICA_WATCH_MOVED");
+    this.isOfShard = parts.replicas.routes.shards.get(route.value.home.id) !== undefined;
     const value = await calls.call({
       cluster: route.value.home.id,
       call: { watch: { ...request, startRevision: BigInt(startRevision) } },

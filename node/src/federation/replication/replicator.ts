@@ -92,8 +92,19 @@ export class Replicator {
     return this.#write(request).then(ok, (error: unknown) => refused(asClusterError(error)));
   }
 
-  /** Whether `read` and `watch` are to be used for these keys. */
+  /** Whether the keys are read through `sharding.reads`: no other cluster is their home. */
+  isUnified(request: Request): boolean {
+    const { routes } = this.#parts.replicas;
+    if (!routes.shards.isUnified) return false;
+    if (routes.all.length === 0) return true;
+    const route = routes.routeOf(request, "read");
+    if (route.kind === "refused") return route.error.code === "SHARDS_SPANNED";
+    return route.value.kind === "local" || routes.shards.get(route.value.home.id) !== undefined;
+  }
+
+  /** Whether `read` is to be used. If not, the machine can answer, but only in this same turn. */
   isRemote(request: Request): boolean {
+    if (this.isUnified(request)) return !this.sharding.reads.isAtHand(request);
     const route = this.#parts.replicas.routes.routeOf(request, "read");
     return route.kind === "refused" || route.value.kind === "forward";
   }
@@ -102,10 +113,14 @@ export class Replicator {
    * The encoded response of the home; undefined if the keys are served here after all. The caller
    * has checked the user's permissions. @throws ClusterError
    */
-  read(
+  async read(
     request: Pick<Request, "range" | "txn">,
     headerAt: (revision: number) => etcd.ResponseHeader,
   ): Promise<Uint8Array | undefined> {
+    if (this.isUnified(request)) {
+      const { response, revision } = await this.sharding.reads.read(request);
+      return withHeader(response, headerAt(revision));
+    }
     return this.#routed({ request, access: "read" }, async (forwarding) => {
       if (forwarding === undefined) return undefined;
       const { response, revision } = await this.#forwarder.read(forwarding);
@@ -138,7 +153,11 @@ export class Replicator {
   }
 
   async #write(request: Request): Promise<Outcome> {
-    const { txn, deleteRange } = request;
+    const { txn, deleteRange, compaction } = request;
+    if (compaction !== undefined && this.sharding.reads.isCommon(compaction.revision)) {
+      await this.sharding.reads.compact(Number(compaction.revision));
+      return { kind: "compaction", response: { header: undefined }, revision: this.revisionFloor };
+    }
     try {
       if (!this.#isSpanning(request)) return await this.#writeToOne(request);
     } catch (error) {

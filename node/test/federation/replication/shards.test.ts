@@ -98,7 +98,7 @@ describe("shards", () => {
     sharded(async ({ c0, c2 }) => {
       await c0.put("hot/x=2");
       await ask(c0, ["move", "c2", "/p/hot/"]);
-      await assert.rejects(c0.records(), { code: "SHARDS_SPANNED", message: /c1, c2/ });
+      assert.deepEqual(await c0.records(), ["a=1", "hot/x=2"]);
       await assert.rejects(ask(c0, ["move", "c0", "/p/"]), { code: "SHARD_INVALID" });
       await assert.rejects(ask(c0, ["remove", "c2"]), /still owns \/p\/hot\//);
       await ask(c0, ["move", "c1", "/p/hot/"]);

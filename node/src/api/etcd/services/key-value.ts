@@ -79,15 +79,11 @@ async function range(
   }
   refuse(checkRangeRequest(request));
   if (!request.serializable) await handler.readBarrier({ range: request });
-  if (handler.replicator?.isRemote({ range: request }) === true) {
-    const response = await handler.readRemote({ range: request }, caller);
-    if (response !== undefined) return response;
-  }
-  return turns.run(() => {
-    handler.assertAllowed({ range: request }, caller);
+  const readHere = (): Uint8Array | Promise<Uint8Array> => {
     const [{ reads }, header] = [handler.backend.machine, handler.header()];
     return reads.single(request, header) ?? inSlices(reads.range(request, header), caller);
-  });
+  };
+  return read(handler, { request: { range: request }, caller, turns, readHere });
 }
 
 /** A read-only transaction does not go through the log. */
@@ -102,13 +98,24 @@ async function transact(
     return inSlices(outcome.encode(handler.header(outcome.revision)), caller);
   }
   if (!isSerializable(request)) await handler.readBarrier({ txn: request });
-  if (handler.replicator?.isRemote({ txn: request }) === true) {
-    const response = await handler.readRemote({ txn: request }, caller);
-    if (response !== undefined) return response;
-  }
+  const readHere = (): Promise<Uint8Array> =>
+    inSlices(handler.backend.machine.reads.txn(request, handler.header()), caller);
+  return read(handler, { request: { txn: request }, caller, turns, readHere });
+}
+
+interface Read extends Asked<Parameters<ClusterHandler["readRemote"]>[0]> {
+  readonly readHere: () => Uint8Array | Promise<Uint8Array>;
+}
+
+/** Reads the keys where they are served. That is decided in the turn in which `readHere` begins. */
+function read(handler: ClusterHandler, asked: Read): Uint8Array | Promise<Uint8Array> {
+  const { request, caller, turns, readHere } = asked;
   return turns.run(() => {
-    handler.assertAllowed({ txn: request }, caller);
-    return inSlices(handler.backend.machine.reads.txn(request, handler.header()), caller);
+    if (handler.replicator?.isRemote(request) === true) {
+      return handler.readRemote(request, caller).then((found) => found ?? read(handler, asked));
+    }
+    handler.assertAllowed(request, caller);
+    return readHere();
   });
 }
 

@@ -9,6 +9,7 @@ import { ClusterError, endless, type KeyRange } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
 import { SqlError, type Snapshot } from "#sql";
 import { valueOf, type ClusterHandler } from "../cluster-handler.ts";
+import { withCommonRevision } from "./common-revision.ts";
 
 interface Asked {
   readonly prefixes: readonly string[];
@@ -37,7 +38,8 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
   for (const range of ranges) handler.assertPermitted({ range: requestOf(range) }, caller);
   const pieces = ranges.map((range) => piecesOf(handler, range));
   const samples = [...new Map(pieces.flat().map((piece) => [piece.home.id, piece])).values()];
-  const chosen = chosenRevisions(withRootRenamed(handler, asked.revisions), samples);
+  const given = { pieces: pieces.flat(), revisions: withRootRenamed(handler, asked.revisions) };
+  const chosen = chosenRevisions(await withCommonRevision(handler, given), samples);
   const local = samples.find(({ home }) => home.id === "");
   const localRevision = chosen.get(local?.home.name ?? "") ?? 0n;
   // This refuses a revision from before the keys moved here.
@@ -164,7 +166,10 @@ async function readRemote(
   const range = { ...requestOf(piece.range), revision, limit };
   const bytes = await handler.readRemote({ range }, caller);
   // The keys moved during the read, and another home's revisions are not comparable.
-  if (bytes === undefined || homeOf(handler, piece.range).id !== piece.home.id) {
+  const isComparable =
+    handler.replicator?.isUnified({ range }) === true ||
+    homeOf(handler, piece.range).id === piece.home.id;
+  if (bytes === undefined || !isComparable) {
     throw new ClusterError("REPLICA_MOVING");
   }
   return { bytes, page: etcd.rangeResponseWire.decode(bytes) };

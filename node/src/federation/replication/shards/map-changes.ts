@@ -63,11 +63,14 @@ export function unified(
   const isReady = (report: Report | undefined): report is Report =>
     report?.version === map.version && report.level >= featureLevel.recovery;
   if (map.version === 0 || map.move !== undefined || !reports.every(isReady)) return undefined;
+  const last = Math.max(...reports.map(({ revision }) => revision));
+  const unifiedAt = map.assignments.length > 0 ? last + 1 : 0;
   return changed(map, {
     isUnified: true,
+    unifiedAt,
     shards: map.shards.map((shard, slot) => ({ ...shard, slot })),
     slotLast: map.shards.length - 1,
-    revisionFloor: Math.max(...reports.map(({ revision }) => revision)),
+    revisionFloor: Math.max(last, unifiedAt),
   });
 }
 

@@ -24,6 +24,8 @@ export const syncWire = message("pyralog.replication.ShardSync", {
   acceptsLoss: bool(5),
   /** In a unified cluster: the receiver advances to this revision, so that an idle one follows. */
   revisionFloor: safeUint64(6),
+  /** In a unified cluster: the root's compacted revision, which the receiver follows. */
+  compactRevision: safeUint64(15),
 });
 export type Sync = MessageValue<typeof syncWire>;
 

@@ -72,6 +72,7 @@ export class RootShard {
       takeOver: 0,
       acceptsLoss: false,
       revisionFloor: parts.clock.floor,
+      compactRevision: Math.max(0, parts.member.machine.compactRevision),
       ...asked,
     };
     const report =

@@ -23,7 +23,8 @@ import {
   withoutShard,
   withShard,
 } from "./map-changes.ts";
-import { reportWire, syncWire, type Report, type ShardCall } from "./messages.ts";
+import { reportWire, syncWire, type Report, type ShardCall, type Sync } from "./messages.ts";
+import { ShardReads } from "./reads/shard-reads.ts";
 import { callShard, RootShard } from "./root-shard.ts";
 import { ShardLinks } from "./shard-links.ts";
 
@@ -32,6 +33,7 @@ const actions: readonly ShardAction[] = ["list", "add", "move", "remove", "skip"
 
 export class Sharding {
   readonly links: ShardLinks;
+  readonly reads: ShardReads;
   readonly transactions: Transactions;
   readonly #parts: Parts;
   readonly #calls: Calls;
@@ -42,6 +44,7 @@ export class Sharding {
     this.#parts = given.parts;
     this.#calls = given.calls;
     this.links = new ShardLinks(given.parts, given.calls);
+    this.reads = new ShardReads(this.links);
     this.transactions = new Transactions(this.links);
     this.#local = new LocalShard(given.parts, given.admin);
     this.#root = new RootShard({ ...given, local: this.#local });
@@ -55,6 +58,7 @@ export class Sharding {
   tick(): void {
     const { shards } = this.#local;
     if (shards.isUnified) this.transactions.tick();
+    this.reads.tick();
     if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
     this.#local.lead();
     if (shards.isRoot) this.#root.lead();
@@ -115,11 +119,17 @@ export class Sharding {
     const { sync, measure } = call;
     const { shards } = this.#local;
     if (peer === shards.state.map.shards[0]?.id) {
-      if (sync !== undefined) return reportWire.encode(await this.#local.sync(sync));
+      if (sync !== undefined) return reportWire.encode(await this.#follow(sync));
       return etcd.shardLoadWire.encode(await this.#load(measure?.sampleMs ?? 0));
     }
     if (!shards.isRoot || shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
     return this.#serveAsRoot(call);
+  }
+
+  async #follow(sync: Sync): Promise<Report> {
+    const report = await this.#local.sync(sync);
+    this.reads.followCompaction(sync.compactRevision);
+    return report;
   }
 
   async #serveAsRoot(call: ShardCall): Promise<Uint8Array> {

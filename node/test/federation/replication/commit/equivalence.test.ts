@@ -2,14 +2,13 @@ import assert from "node:assert/strict";
 import { bytesFromText, createPrng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import fc from "fast-check";
-import { isReadOnly } from "#cluster/mvcc";
 import { Site } from "../a-federation.ts";
 import { del, get, keysOf, put, threeShards } from "./three-shards.ts";
 
 const names = ["a", "b", "b1", "c", "d", "d1", "e", "f", "g"];
 
 /** Draws the same request for two stores. `revisions` are those of the writes so far. */
-function drawTxn({ prng, revisions }, depth = 0) {
+function drawTxn({ prng, revisions, isReadOnly }, depth = 0) {
   const pick = (list) => list[prng.below(list.length)];
   const some = (max, draw) => Array.from({ length: prng.below(max + 1) }, draw);
   const keys = () => (prng.chance(1, 2) ? pick(names) : `${pick(names)}-${pick([...names, "h"])}`);
@@ -35,20 +34,27 @@ function drawTxn({ prng, revisions }, depth = 0) {
       countOnly: prng.chance(1, 8),
       revision: rarely(revision, 0n),
       minModRevision: rarely(revision, 0n),
+      maxCreateRevision: rarely(revision, 0n),
     });
   const write = () => put(`${pick(names)}=${prng.below(3)}`, { prevKv: prng.chance(1, 3) });
+  const writes = [
+    write,
+    write,
+    write,
+    () => rarely(() => put(pick(names), { ignoreValue: true }), write()),
+    () => del(keys(), prng.chance(1, 2)),
+  ];
   const operation = () =>
     pick([
-      write,
-      write,
-      write,
+      ...(isReadOnly ? [] : writes),
       range,
       range,
-      () => rarely(() => put(pick(names), { ignoreValue: true }), write()),
-      () => del(keys(), prng.chance(1, 2)),
       () =>
         depth < 2
-          ? { ...etcd.requestOpWire.empty(), requestTxn: drawTxn({ prng, revisions }, depth + 1) }
+          ? {
+              ...etcd.requestOpWire.empty(),
+              requestTxn: drawTxn({ prng, revisions, isReadOnly }, depth + 1),
+            }
           : range(),
     ])();
   return { compare: some(2, compare), success: some(4, operation), failure: some(3, operation) };
@@ -56,6 +62,7 @@ function drawTxn({ prng, revisions }, depth = 0) {
 
 class Store {
   revisions = [0n];
+  watches = [];
 
   /** A key's revisions become positions among the writes. Headers may skip revisions. */
   normalized(value) {
@@ -72,24 +79,47 @@ class Store {
 
   send(site, seed) {
     const prng = createPrng(seed);
-    const txn = drawTxn({ prng, revisions: this.revisions });
-    if (isReadOnly(txn)) return Promise.resolve({});
-    const deletion = txn.success[0]?.requestDeleteRange;
-    const sent = deletion && prng.chance(1, 2) ? site.deleteRange(deletion) : site.txn(txn);
-    return sent.catch((error) => ({ code: error.code ?? assert.fail(error) }));
+    const txn = drawTxn({ prng, revisions: this.revisions, isReadOnly: prng.chance(1, 3) });
+    const { requestDeleteRange, requestRange } = (prng.chance(1, 2) && txn.success[0]) || {};
+    const alone =
+      (requestDeleteRange && site.deleteRange(requestDeleteRange)) ??
+      (requestRange && site.range(requestRange));
+    return (alone ?? site.txn(txn)).catch((error) => ({ code: error.code ?? assert.fail(error) }));
+  }
+
+  /** Starts at a past revision, or now. */
+  watch(site, seed) {
+    const prng = createPrng(seed);
+    const heard = site.watch({
+      ...keysOf(["a-h", "b1-e", "d", "c-g"][prng.below(4)]),
+      startRevision: prng.chance(1, 2) ? this.revisions.slice(-4)[0] : 0n,
+      prevKv: prng.chance(1, 2),
+      filters: prng.chance(1, 4) ? [prng.below(2)] : [],
+    });
+    this.watches.push(heard);
+    return heard;
+  }
+
+  get events() {
+    return this.watches.map((heard) => this.normalized(heard.flatMap(({ events }) => events)));
   }
 }
 
-describe("transactions across shards", () => {
+describe("transactions, ranges and watches across shards", () => {
   it("give the responses of one unsharded store", async () => {
     const seeds = fc.array(fc.nat(), { minLength: 120, maxLength: 120 });
     const property = fc.asyncProperty(seeds, (drawn) =>
       threeShards(async (federation) => {
-        const { sites } = federation;
+        const { sites, sleep, until } = federation;
         const alone = new Site(federation, "alone");
         const [sharded, plain] = [new Store(), new Store()];
         try {
-          for (const seed of drawn) {
+          for (const [at, seed] of drawn.entries()) {
+            if (at % 20 === 0) {
+              const heard = sharded.watch(sites[seed % 3], seed);
+              plain.watch(alone, seed);
+              await until(() => heard.length > 0);
+            }
             // A client of one node, so that revisions rise.
             const found = await sharded.send(sites[drawn[0] % 3], seed);
             const before = alone.backend.machine.revision;
@@ -100,6 +130,8 @@ describe("transactions across shards", () => {
             }
             assert.deepEqual(sharded.normalized(found), plain.normalized(wanted));
           }
+          await sleep(500);
+          assert.deepEqual(sharded.events, plain.events);
         } finally {
           alone.stop();
         }
