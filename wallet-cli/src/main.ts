@@ -17,6 +17,8 @@ import {
   defineRollup,
   defineShield,
   defineSql,
+  defineIndex,
+  defineTable,
   defineStake,
   defineStorage,
   defineTimelock,
@@ -68,6 +70,8 @@ const program = new Command("pyralog")
 program.commandsGroup(taskHeading("Data", "data put colour red"));
 defineData(noun("data", "the records of a cluster"));
 defineSql(noun("sql", "query the records of a cluster with SQL"));
+defineTable(noun("table", "named, typed views of prefixes"));
+defineIndex(noun("index", "secondary indexes of tables"));
 defineReplica(noun("replica", "replication between clusters"));
 defineShard(noun("shard", "spread prefixes over several clusters"));
 defineActors(noun("actors", "durable objects with mailboxes and timers"));

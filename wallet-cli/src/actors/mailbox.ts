@@ -4,6 +4,7 @@
  */
 import { randomUUID } from "node:crypto";
 import type { etcd } from "@pyralog/chain/codec";
+import { isMisfit } from "#client";
 import { textOf } from "./errors.ts";
 import { encoded, mailFrom, notAMessage, type Layout, type Mail, type MailKind } from "./layout.ts";
 import { actorLimits } from "./limits.ts";
@@ -177,7 +178,13 @@ export class Mailbox {
       });
     }
     const full = await this.#fullTarget(item, effects);
-    if (full === undefined) return this.#finish(item, effects);
+    if (full === undefined) {
+      return this.#finish(item, effects).catch((error: unknown) => {
+        // A strict table would refuse the same turn for ever, and hold up the whole bucket.
+        if (!isMisfit(error)) throw error;
+        return this.#fail(item, { attempts, error: textOf(error) });
+      });
+    }
     const { blockedAt = Date.now() } = item;
     // Two actors that wait for each other's mailbox would wait for ever.
     if (Date.now() - blockedAt > blockedMsMax) {

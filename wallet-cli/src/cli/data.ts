@@ -3,6 +3,7 @@ import { defineCommitments } from "./commitments.ts";
 import { atPlace, placeIn } from "./data-place.ts";
 import { defineCrdts } from "./replica.ts";
 import { givenIn, run, textOf, textsIn } from "./run.ts";
+import { defineFind } from "./table.ts";
 
 const prefix = ["--prefix", "all keys with this prefix"] as const;
 
@@ -31,6 +32,7 @@ export function defineData(data: Command): void {
         commands.deleteRecords(context, { key, isPrefix: own["prefix"] === true, ...placeIn(own) }),
       ),
     );
+  defineFind(data);
   defineTransfers(data);
   defineCrdts(data);
   defineCommitments(data);

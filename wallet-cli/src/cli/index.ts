@@ -18,3 +18,4 @@ export { defineSql } from "./sql.ts";
 export { defineCompletion } from "./completion.ts";
 export { helpLayout, taskHeading } from "./help.ts";
 export { acceptOtherSpellings } from "./spellings.ts";
+export { defineIndex, defineTable } from "./table.ts";

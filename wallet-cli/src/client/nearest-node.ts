@@ -48,16 +48,25 @@ export class NearestNode {
    * `repeatable`.
    * @throws ClientError `ANSWER_LOST` for one that is not, and as `DataNode.call`
    */
-  async call<Request, Response>(
+  call<Request, Response>(
     method: Method<Request, Response>,
     { request, repeatable }: { readonly request: Request; readonly repeatable: boolean },
   ): Promise<Response> {
+    const limited = { answerMsMax: this.#options.timeoutMs, ...method };
+    return this.use((node) => node.call(limited, request), { repeatable });
+  }
+
+  /** The same for any work with one endpoint. */
+  async use<Value>(
+    work: (node: DataNode) => Promise<Value>,
+    { repeatable }: { readonly repeatable: boolean },
+  ): Promise<Value> {
     const failed: string[] = [];
     for (;;) {
       const chosen = await this.#current(failed);
       chosen.calls++;
       try {
-        return await chosen.node.call({ answerMsMax: this.#options.timeoutMs, ...method }, request);
+        return await work(chosen.node);
       } catch (error) {
         if (!isOutage(error)) throw error;
         this.#retire(chosen);

@@ -110,3 +110,4 @@ export {
 export { callActor, listDeadLetters, runActors, sendToActor, showActor } from "./actors/verbs.ts";
 export { evaluateVdf, openFile, sealFile, verifyVdf } from "./delay/verbs.ts";
 export { runSql } from "./sql/verbs.ts";
+export * from "./table/verbs.ts";

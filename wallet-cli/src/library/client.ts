@@ -10,6 +10,8 @@ export type { Account };
 export { acrossTypes } from "./across.ts";
 export { connectData, type DataClient, type DataOptions } from "./data.ts";
 export type { SqlOptions, SqlResult } from "./sql.ts";
+export type { Conditions, FindOptions, Found } from "./find.ts";
+export type { Table, TableChanges, TableClient } from "./tables.ts";
 export type * from "./types.ts";
 
 /** @param url a node's RPC, such as `http://127.0.0.1:26657` */

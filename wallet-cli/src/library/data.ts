@@ -2,6 +2,8 @@
 import { bytesFromText, ChainError, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { dataMethods, NearestNode, replicaMethods, ShardRouter } from "#client";
+import { findAt, type Conditions, type FindOptions, type Found } from "./find.ts";
+import { tablesAt, type TableClient } from "./tables.ts";
 import { sqlAt, type SqlOptions, type SqlResult } from "./sql.ts";
 
 export interface DataOptions {
@@ -33,6 +35,9 @@ export interface DataClient {
   removeFromSet(key: Key, elements: readonly string[]): Promise<void>;
   /** One SELECT, in which `records('/orders/')` is the table of a prefix. */
   sql(query: string, options?: SqlOptions): Promise<SqlResult>;
+  /** The records of a table that meet all conditions, read through an index if one fits. */
+  find(table: string, ...rest: [where?: Conditions, options?: FindOptions]): Promise<Found>;
+  readonly tables: TableClient;
   close(): void;
 }
 
@@ -85,6 +90,8 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     addToSet: async (key, add) => changeSet(key, { add: elementsIn(add) }),
     removeFromSet: async (key, remove) => changeSet(key, { remove: elementsIn(remove) }),
     sql: (query, at) => sqlAt(nearest, { ...at, query }),
+    find: (table, ...[where = {}, at = {}]) => findAt(nearest, { ...at, table, where }),
+    tables: tablesAt(nearest),
     endpointOf: (key) => router.nodeFor(bytesOf(key)).address,
     close: () => router.close(),
   };

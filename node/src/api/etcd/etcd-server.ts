@@ -33,6 +33,7 @@ import { replicationMethods } from "./services/replication.ts";
 import { shardMethods } from "./services/shards.ts";
 import { watchMethods } from "./services/watch.ts";
 import { sqlMethods } from "./sql/service.ts";
+import { tableMethods } from "./tables/service.ts";
 
 export interface EtcdServerOptions {
   readonly backend: ClusterBackend;
@@ -115,6 +116,7 @@ export function methodsOf(handler: ClusterHandler, directory?: Promise<ClusterDi
     ...discoveryMethods(handler, directory),
     ...replicationMethods(handler),
     ...shardMethods(handler),
+    ...tableMethods(handler),
   };
 }
 

@@ -4,6 +4,7 @@ import type { Clock } from "#ports";
 import type { Group } from "./group.ts";
 import { RevisionHistory } from "./revision-history.ts";
 import { IdIssuer } from "./id-issuer.ts";
+import { IndexBuilder } from "./index-builder.ts";
 import { clusterLimits } from "./limits.ts";
 import { LogReservations } from "./log-reservations.ts";
 import type { Answer } from "./proposals.ts";
@@ -20,6 +21,7 @@ export class LeaderDuties {
   readonly #state: SavedState;
   readonly #clock: Clock;
   readonly #history = new RevisionHistory();
+  readonly #indexes: IndexBuilder;
   #leases: LeaseClock;
   #term = 0;
   #leasesMs = 0;
@@ -30,6 +32,7 @@ export class LeaderDuties {
     this.#group = parts.group;
     this.#state = parts.state;
     this.#clock = parts.clock;
+    this.#indexes = new IndexBuilder(parts);
     this.#leases = new LeaseClock(parts.state.machine.leases);
   }
 
@@ -41,6 +44,7 @@ export class LeaderDuties {
       return;
     }
     if (this.#term !== hardState.term) this.#begin(hardState.term, now);
+    this.#indexes.tick();
     if (now - this.#leasesMs < leasesEveryMs) return;
     this.#leasesMs = now;
     this.#endLeases(now);

@@ -230,8 +230,8 @@ const refusals = {
   REPLICA_PEER_INVALID: refusal(grpcStatus.dataLoss, "replica: a peer broke the protocol"),
 
   TABLE_INVALID: refusal(invalidArgument, "table: invalid request"),
-  TABLE_NOT_FOUND: refusal(notFound, "table: no such table; see table list"),
-  TABLE_EXISTS: refusal(failedPrecondition, "table: the name is taken; alter or drop that table"),
+  TABLE_NOT_FOUND: refusal(notFound, "table: no table has this name"),
+  TABLE_EXISTS: refusal(failedPrecondition, "table: a table has this name already"),
   TABLE_CHANGED: refusal(grpcStatus.aborted, "table: the definition changed meanwhile; try again"),
   TABLE_MISFIT: refusal(invalidArgument, "table: the value does not fit a strict table"),
   TABLES_TOO_MANY: refusal(resourceExhausted, "table: too many tables or columns; drop some"),

@@ -2,7 +2,16 @@
  * Tables: named, typed views of prefixes. A strict one refuses writes that do not fit, and an index
  * orders a prefix's keys by one column.
  */
-export { columnsOf, ownColumns, type Column } from "./definition.ts";
+export { definitionOf, describeHere } from "./describe-here.ts";
+export {
+  checkDefinition,
+  columnsOf,
+  invalid,
+  misfitOf,
+  ownColumns,
+  quoted,
+  type Column,
+} from "./definition.ts";
 export {
   boundsOf,
   indexPageWire,
@@ -12,3 +21,4 @@ export {
   type IndexRead,
 } from "./index-read.ts";
 export { digestOf, Tables } from "./tables.ts";
+export { sortKeyOf } from "./index-entries.ts";

@@ -10,3 +10,4 @@ export { shardReadLimits } from "./shards/reads/limits.ts";
 export type { MergedWatcher } from "./shards/reads/merged-watcher.ts";
 export type { ShardAction } from "./shards/sharding.ts";
 export { replicationMetrics, shardCommitMetrics, shardMoveMetrics } from "./metrics.ts";
+export type { ShardTables } from "./shared-tables.ts";

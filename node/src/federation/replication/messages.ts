@@ -10,6 +10,7 @@ import {
   safeUint64,
   safeUint64s,
   string,
+  strings,
   uint32,
   type MessageValue,
 } from "@pyralog/chain/codec";
@@ -54,8 +55,8 @@ export const tablesCallWire = message("pyralog.replication.TablesCall", {
   read: optional(1, indexReadWire),
   /** From a shard to the root. */
   change: optional(2, etcd.tableChangeWire),
-  /** Between shards; answered with a `TableCatalog` that has the state of the indexes. */
-  list: bool(3),
+  /** Between shards; the names of tables, answered with a `TablesResponse`. */
+  describe: strings(3),
 });
 export type TablesCall = MessageValue<typeof tablesCallWire>;
 

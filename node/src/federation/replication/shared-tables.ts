@@ -2,7 +2,13 @@
 import { emptyBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { checkRevision, ClusterError, featureLevel } from "#cluster/mvcc";
-import { indexPageWire, type IndexPage, type IndexRead } from "#cluster/tables";
+import {
+  definitionOf,
+  describeHere,
+  indexPageWire,
+  type IndexPage,
+  type IndexRead,
+} from "#cluster/tables";
 import { LinkError } from "#ports";
 import type { Calls } from "./calls.ts";
 import { linkLimits } from "./limits.ts";
@@ -12,10 +18,10 @@ import type { Sharding } from "./shards/sharding.ts";
 
 type Named = Pick<etcd.Shard, "id" | "name">;
 
-/** Undefined tables are those of a shard that does not answer. */
 export interface ShardTables {
   readonly shard: string;
-  readonly tables: readonly etcd.Table[] | undefined;
+  /** Undefined if the shard does not answer. */
+  readonly described: etcd.TablesResponse | undefined;
 }
 
 export class SharedTables {
@@ -30,16 +36,11 @@ export class SharedTables {
   }
 
   /** The root's definition, of which this shard may have an older copy. @throws ClusterError */
-  async definitionOf(name: string): Promise<etcd.Table | undefined> {
+  async rootsOf(name: string): Promise<etcd.Table | undefined> {
     const root = this.#otherRoot;
     if (root === undefined) return this.#parts.member.machine.tables.get(name);
-    const { tables } = etcd.tableCatalogWire.decode(await this.#call(root, { list: true }));
-    const table = tables.find((one) => one.name === name);
-    const indexes = table?.indexes.map(({ column }) => ({
-      ...etcd.tableIndexWire.empty(),
-      column,
-    }));
-    return table && { ...table, indexes: indexes ?? [] };
+    const [table] = (await this.#describeAt(root, [name])).tables;
+    return table && definitionOf(table);
   }
 
   /** Resolves when the shards that answer have the change. @throws ClusterError */
@@ -54,10 +55,17 @@ export class SharedTables {
     if (this.#parts.replicas.routes.shards.isSharded) await this.#sharding.syncAll();
   }
 
-  /** The tables of every other shard, with the state of their indexes there. */
-  elsewhere(): Promise<readonly ShardTables[]> {
+  /** The tables as each other shard describes them. */
+  elsewhere(names: readonly string[]): Promise<readonly ShardTables[]> {
     const { map, self } = this.#parts.replicas.routes.shards.state;
-    const asked = map.shards.filter(({ id }) => id !== self).map((shard) => this.#tablesOf(shard));
+    const others = map.shards.filter(({ id }) => id !== self);
+    const asked = others.map(async (shard) => {
+      const described = await this.#describeAt(shard, names).catch((error: unknown) => {
+        if (!isExpected(error)) throw error;
+        return undefined;
+      });
+      return { shard: `the shard ${shard.name}`, described };
+    });
     return Promise.all(asked);
   }
 
@@ -67,15 +75,12 @@ export class SharedTables {
   }
 
   /** Answers another cluster, after a read barrier. @throws ClusterError */
-  async serve(peer: string, { read, change, list }: TablesCall): Promise<Uint8Array> {
+  async serve(peer: string, { read, change, describe }: TablesCall): Promise<Uint8Array> {
     if (read !== undefined) return indexPageWire.encode(this.#serveRead(peer, read));
     const { shards } = this.#parts.replicas.routes;
     if (shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
-    const { tables } = this.#parts.member.machine;
-    if (list) {
-      return etcd.tableCatalogWire.encode({
-        tables: tables.list().map((one) => tables.describe(one)),
-      });
+    if (describe.length > 0) {
+      return etcd.tablesResponseWire.encode(describeHere(this.#parts.member.machine, describe));
     }
     if (change === undefined || !shards.isRoot) throw new ClusterError("REPLICA_PEER_INVALID");
     await this.change(change);
@@ -99,20 +104,14 @@ export class SharedTables {
     return machine.tables.indexes.read(read);
   }
 
-  async #tablesOf(shard: Named): Promise<ShardTables> {
-    try {
-      const { tables } = etcd.tableCatalogWire.decode(await this.#call(shard, { list: true }));
-      return { shard: shard.name, tables };
-    } catch (error) {
-      if (!isExpected(error)) throw error;
-      return { shard: shard.name, tables: undefined };
-    }
+  async #describeAt(shard: Named, describe: readonly string[]): Promise<etcd.TablesResponse> {
+    return etcd.tablesResponseWire.decode(await this.#call(shard, { describe }));
   }
 
   async #call({ id: cluster, name }: Named, fields: Partial<TablesCall>): Promise<Uint8Array> {
     const call = { tables: { ...tablesCallWire.empty(), ...fields } };
     const { adminMsMax, describeMsMax, forwardMsMax } = linkLimits;
-    const timeoutMs = fields.change ? adminMsMax : fields.list ? describeMsMax : forwardMsMax;
+    const timeoutMs = fields.change ? adminMsMax : fields.describe ? describeMsMax : forwardMsMax;
     try {
       return await this.#calls.call({ cluster, call, timeoutMs });
     } catch (error) {

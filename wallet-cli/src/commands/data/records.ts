@@ -63,7 +63,7 @@ function changeOf({ type, kv = etcd.keyValueWire.empty() }: etcd.Event): Result 
   };
 }
 
-function recordJson(record: etcd.KeyValue): Readonly<Record<string, string>> {
+export function recordJson(record: etcd.KeyValue): Readonly<Record<string, string>> {
   const { key, value, createRevision, modRevision, version } = record;
   return {
     ...bytesJson("key", key),

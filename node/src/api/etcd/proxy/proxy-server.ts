@@ -17,6 +17,7 @@ import { authenticationOf } from "../guards.ts";
 import { etcdLimits } from "../limits.ts";
 import { statusOfLinkError } from "../services/discovery.ts";
 import { sqlRefused } from "../sql/service.ts";
+import { tableService } from "../tables/service.ts";
 import { checksOf, type Check } from "./checks.ts";
 import { Upstream } from "./upstream.ts";
 
@@ -47,6 +48,7 @@ export function createProxyServer(options: ProxyServerOptions): EtcdServer {
     else if (ownServices.test(path)) methods[path] = checked(method, check ?? administered);
     else if (path.startsWith("/grpc.health.")) methods[path] = method;
     else if (path.startsWith(shardService)) methods[path] = checked(method, refuseShards);
+    else if (path.startsWith(tableService)) methods[path] = withoutTables(method);
   }
   const gateway = createGateway(handler, { ...listener, isTls: !!listener.tls, hostNames });
   return new GrpcServer({
@@ -77,6 +79,13 @@ function checked(method: Method, check: Check | undefined): Method {
     answer: async (request, caller) =>
       (await check(request, caller)) ?? method.answer(request, caller),
   };
+}
+
+function withoutTables(method: Method): Method {
+  const detail = "tables and indexes need the embedded engine, which sees every write";
+  const refuse = (): Promise<never> =>
+    Promise.reject(new ClusterError("ENGINE_UNSUPPORTED", detail));
+  return method.kind === "unary" ? { ...method, answer: refuse } : { ...method, serve: refuse };
 }
 
 function statusOf(error: unknown): Status | undefined {
