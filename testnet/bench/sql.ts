@@ -62,7 +62,9 @@ async function measure(
   const theirs: number[] = [];
   for (let round = 0; round < rounds; round++) {
     const startMs = performance.now();
-    const answer = await querySql((method) => node.call(method, { query, revisions: [] }));
+    const answer = await querySql((method) =>
+      node.call(method, { query, revisions: [], parameters: [] }),
+    );
     const middleMs = performance.now();
     const expected = await inDuckDb(rows);
     theirs.push(performance.now() - middleMs);

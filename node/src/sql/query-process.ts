@@ -1,4 +1,4 @@
-/** One query's process, as the node sees it. DuckDB's limits are soft, so the node kills it. */
+/** A query process, as the node sees it. DuckDB's limits are soft, so the node kills it. */
 import { fork, type ChildProcess } from "node:child_process";
 import { readFileSync } from "node:fs";
 import type { SqlConfig } from "#config";
@@ -8,23 +8,28 @@ import { memoryExceeded, SqlError } from "./sql-error.ts";
 
 const entry = new URL("./child/main.ts", import.meta.url);
 
+type Turn = Exclude<FromChild, { kind: "memory" }>;
+
 export class QueryProcess {
   /** Resolves when the process is gone, and its memory with it. */
   readonly ended: Promise<void>;
+  /** Whose query it ran last. */
+  user: string | undefined;
   readonly #child: ChildProcess;
   readonly #settings: SqlConfig;
-  readonly #timers: readonly NodeJS.Timeout[];
   readonly #waiting = new Set<(reason: unknown) => void>();
-  #answer: ((message: FromChild) => void) | undefined;
+  #timers: readonly NodeJS.Timeout[] = [];
+  #answer: ((message: Turn) => void) | undefined;
   #failure: { readonly reason: unknown } | undefined;
+  #reportedBytes = 0;
 
   constructor(settings: SqlConfig) {
     this.#settings = settings;
     // Withhold the node's settings, which may hold secrets.
     const variables = Object.entries(process.env).filter(([name]) => !name.startsWith("PYRALOG_"));
-    this.#child = fork(entry, {
+    this.#child = fork(entry, [String(settings.memoryBytesMax)], {
       serialization: "advanced",
-      // Large pages repay their start-up cost only in a process that lasts.
+      // Large pages would slow each start, and raise the resident memory.
       execArgv: process.execArgv.filter((flag) => !flag.startsWith("--use-largepages")),
       stdio: ["ignore", "ignore", "ignore", "ipc"],
       env: Object.fromEntries(variables),
@@ -38,10 +43,37 @@ export class QueryProcess {
       this.#child.once("close", (code, signal) => end(signal ?? `exit code ${code}`));
       this.#child.on("error", (error) => end(error.message));
     });
-    this.#timers = [
-      setTimeout(() => this.kill(timeExceeded(settings.timeoutMs)), settings.timeoutMs),
-      setInterval(() => this.#checkMemory(residentBytes(this.#child)), sqlLimits.memoryCheckMs),
-    ];
+  }
+
+  get isAlive(): boolean {
+    return this.#failure === undefined;
+  }
+
+  /** Starts a query's deadline, and the checks of its memory. */
+  begin(): void {
+    const { timeoutMs } = this.#settings;
+    const check = (): void => this.#checkMemory(memoryOf(this.#child, "VmHWM"));
+    this.#setTimers([
+      setTimeout(() => this.kill(timeExceeded(timeoutMs)), timeoutMs),
+      setInterval(check, sqlLimits.memoryCheckMs),
+    ]);
+  }
+
+  /**
+   * Lets the process wait for another query, without keeping the node alive. It ends instead if it
+   * has kept memory, which would count against the next query.
+   */
+  rest(): void {
+    if (!this.isAlive) return;
+    const { memoryBytesMax } = this.#settings;
+    const keptBytes = memoryOf(this.#child, "VmRSS") || this.#reportedBytes;
+    const isLarge =
+      keptBytes > Math.min(sqlLimits.idleBytesMax, 0.75 * memoryBytesMax) ||
+      memoryOf(this.#child, "VmHWM") > memoryBytesMax;
+    if (isLarge) return this.kill(undefined);
+    this.#setTimers([setTimeout(() => this.kill(undefined), sqlLimits.idleMs).unref()]);
+    this.#child.unref();
+    this.#child.channel?.unref();
   }
 
   /** Resolves when the pipe has taken the message, which paces the sender. */
@@ -55,8 +87,8 @@ export class QueryProcess {
     );
   }
 
-  async ask(message: ToChild): Promise<FromChild> {
-    const answer = new Promise<FromChild>((resolve) => (this.#answer = resolve));
+  async ask(message: ToChild): Promise<Turn> {
+    const answer = new Promise<Turn>((resolve) => (this.#answer = resolve));
     await this.send(message);
     return this.during(answer);
   }
@@ -74,15 +106,22 @@ export class QueryProcess {
   kill(reason: unknown): void {
     if (this.#failure !== undefined) return;
     this.#failure = { reason };
-    for (const timer of this.#timers) clearTimeout(timer);
+    this.#setTimers([]);
+    // A caller may wait for `ended`.
+    this.#child.ref();
     this.#child.kill("SIGKILL");
     for (const reject of this.#waiting) reject(reason);
   }
 
+  #setTimers(timers: readonly NodeJS.Timeout[]): void {
+    for (const timer of this.#timers) clearTimeout(timer);
+    this.#timers = timers;
+  }
+
   #hear(message: FromChild): void {
-    if (message.kind === "memory") this.#checkMemory(message.bytes);
-    else if (message.kind === "refused") this.kill(new SqlError(message.reason, message.detail));
-    else this.#answer?.(message);
+    if (message.kind !== "memory") return this.#answer?.(message);
+    this.#reportedBytes = message.bytes;
+    this.#checkMemory(message.bytes);
   }
 
   #checkMemory(bytes: number): void {
@@ -91,11 +130,11 @@ export class QueryProcess {
   }
 }
 
-/** Zero without `/proc`, and for a process that has just ended. */
-function residentBytes({ pid }: ChildProcess): number {
+/** Resident bytes, now or at most. Zero without `/proc`, and for a process that has just ended. */
+function memoryOf({ pid }: ChildProcess, figure: "VmRSS" | "VmHWM"): number {
   try {
     const status = readFileSync(`/proc/${pid}/status`, "latin1");
-    return 1024 * Number(/^VmHWM:\s*(\d+)/m.exec(status)?.[1] ?? 0);
+    return 1024 * Number(new RegExp(`^${figure}:\\s*(\\d+)`, "m").exec(status)?.[1] ?? 0);
   } catch {
     return 0;
   }

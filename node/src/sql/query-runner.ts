@@ -1,93 +1,145 @@
-/** Runs a bounded number of queries: parse in the child, open the records, stream them, execute. */
-import { setImmediate } from "node:timers/promises";
-import { assert, concatBytes } from "@pyralog/chain/base";
-import { etcd } from "@pyralog/chain/codec";
+/** Runs a bounded number of queries, each in a process that is kept for later ones. */
+import type { etcd } from "@pyralog/chain/codec";
 import type { SqlConfig } from "#config";
 import { sqlLimits } from "./limits.ts";
+import type { Answer, QueryOrder } from "./messages.ts";
 import { QueryProcess } from "./query-process.ts";
-import { SqlError } from "./sql-error.ts";
+import { QueryReads, type Source } from "./query-reads.ts";
+import { invalidQuery, SqlError } from "./sql-error.ts";
+import { Summaries } from "./summaries.ts";
 
-/** The records of a query's prefixes, at one revision for each shard. */
-export interface Snapshot {
-  readonly revisions: readonly etcd.ShardRevision[];
-  /** Encoded RangeResponses, in key order, of the prefix at this index. */
-  pages(prefix: number): AsyncIterable<Uint8Array>;
-  close(): void;
+interface Query extends Pick<QueryOrder, "mode" | "query" | "parameters" | "user"> {
+  readonly signal: AbortSignal;
+  readonly source: Source;
 }
 
-interface Query {
-  readonly query: string;
-  readonly signal: AbortSignal;
-  /** Throws if the caller may not read one of the prefixes. */
-  open(prefixes: readonly string[]): Promise<Snapshot>;
+export interface Outcome extends Answer {
+  readonly revisions: readonly etcd.ShardRevision[];
 }
 
 export class QueryRunner {
   readonly #settings: SqlConfig;
+  readonly #summaries = new Summaries();
+  /** The one used last is at the end, so that the others reach their idle time. */
+  #idle: QueryProcess[] = [];
   #running = 0;
+  #isClosed = false;
 
   constructor(settings: SqlConfig) {
     this.#settings = settings;
   }
 
-  /** An encoded SqlResponse. @throws SqlError, and what `open` and its snapshot throw */
-  async run(query: Query): Promise<Uint8Array> {
+  /** @throws SqlError, and what the source and its snapshot throw */
+  async run(query: Query): Promise<Outcome> {
     this.#admit(query);
-    const child = new QueryProcess(this.#settings);
-    const cancel = (): void => child.kill(query.signal.reason);
-    query.signal.addEventListener("abort", cancel);
     this.#running++;
     try {
-      return await this.#execute(child, query);
+      // An idle process may have been killed a moment ago, which shows only now.
+      for (let warm = this.#takeIdle(query.user); warm; warm = this.#takeIdle(query.user)) {
+        const reads = this.#readsOf(query, warm);
+        const outcome = await this.#runIn(warm, { query, reads }).catch((error: unknown) => {
+          const hasDied = error instanceof SqlError && error.reason === "SQL_FAILED";
+          if (!hasDied || reads.hasBegun) throw error;
+        });
+        if (outcome !== undefined) return outcome;
+      }
+      const fresh = new QueryProcess(this.#settings);
+      return await this.#runIn(fresh, { query, reads: this.#readsOf(query, fresh) });
     } finally {
-      query.signal.removeEventListener("abort", cancel);
-      cancel();
-      await child.ended;
       this.#running--;
     }
   }
 
-  #admit({ query, signal }: Query): void {
+  /** Ends the idle processes, and each busy one after its query. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    const idle = this.#idle.splice(0);
+    for (const child of idle) child.kill(undefined);
+    await Promise.all(idle.map(({ ended }) => ended));
+  }
+
+  #admit({ query, parameters, signal }: Query): void {
     signal.throwIfAborted();
     if (Buffer.byteLength(query) > sqlLimits.queryBytesMax) {
-      throw new SqlError("SQL_INVALID", `a query has at most ${sqlLimits.queryBytesMax} bytes`);
+      throw invalidQuery("limit", `a query has at most ${sqlLimits.queryBytesMax} bytes`);
     }
-    if (query.includes("\0")) throw new SqlError("SQL_INVALID", "the query has a NUL character");
+    const { parametersMax, parameterBytesMax } = sqlLimits;
+    const bytes = parameters.reduce((sum, { text }) => sum + Buffer.byteLength(text ?? ""), 0);
+    if (parameters.length > parametersMax || bytes > parameterBytesMax) {
+      const most = `${parametersMax} parameters, of ${parameterBytesMax} bytes together`;
+      throw invalidQuery("limit", `a query has at most ${most}`);
+    }
+    if (query.includes("\0")) throw invalidQuery("syntax", "the query has a NUL character");
     if (this.#running < this.#settings.queriesMax) return;
     const remedy = "try again, or raise max_queries under [sql] in config.toml";
     throw new SqlError("SQL_BUSY", `this node runs ${this.#running} already; ${remedy}`);
   }
 
-  async #execute(child: QueryProcess, query: Query): Promise<Uint8Array> {
+  /** Prefers the user's own, which need not start another DuckDB instance. */
+  #takeIdle(user: string): QueryProcess | undefined {
+    this.#idle = this.#idle.filter(({ isAlive }) => isAlive);
+    const own = this.#idle.findLastIndex((child) => child.user === user);
+    return this.#idle.splice(own, 1)[0];
+  }
+
+  #readsOf({ source }: Query, child: QueryProcess): QueryReads {
+    return new QueryReads({
+      source,
+      summaries: this.#summaries,
+      indexBytesMax: this.#settings.memoryBytesMax / 8,
+      send: (bytes) => child.send({ kind: "page", bytes }),
+    });
+  }
+
+  async #runIn(
+    child: QueryProcess,
+    { query, reads }: { readonly query: Query; readonly reads: QueryReads },
+  ): Promise<Outcome> {
+    const { signal, source: _, ...asked } = query;
     const { memoryBytesMax, resultBytesMax } = this.#settings;
-    const order = { kind: "query", query: query.query, memoryBytesMax, resultBytesMax } as const;
-    const parsed = await child.ask(order);
-    assert(parsed.kind === "prefixes", "a query is answered with its prefixes");
-    const opening = query.open(parsed.prefixes);
+    const cancel = (): void => child.kill(signal.reason);
+    child.user = query.user;
+    child.begin();
+    signal.addEventListener("abort", cancel);
+    if (signal.aborted) cancel();
     try {
-      const snapshot = await child.during(opening);
-      for (const prefix of parsed.prefixes.keys()) {
-        await child.during(stream(snapshot.pages(prefix), { child, prefix }));
-      }
-      snapshot.close();
-      const result = await child.ask({ kind: "run" });
-      assert(result.kind === "result", "a run is answered with its result");
-      // Protobuf messages merge when concatenated, so the node never decodes the rows.
-      const rest = { ...etcd.sqlResponseWire.empty(), revisions: snapshot.revisions };
-      return concatBytes([result.bytes, etcd.sqlResponseWire.encode(rest)]);
+      const order = { kind: "query", ...asked, memoryBytesMax, resultBytesMax } as const;
+      return { ...(await converse(child, { order, reads })), revisions: reads.revisions };
     } finally {
-      // The snapshot may open only after the deadline, and must still be closed.
-      opening.then((snapshot) => snapshot.close()).catch(() => undefined);
+      signal.removeEventListener("abort", cancel);
+      reads.close();
+      await this.#release(child, reads.hasBegun);
     }
+  }
+
+  /** A process that never spoke is not replaced, since the next one may fail alike. */
+  async #release(child: QueryProcess, hasSpoken: boolean): Promise<void> {
+    if (this.#isClosed) child.kill(undefined);
+    child.rest();
+    if (child.isAlive) return void this.#idle.push(child);
+    await child.ended;
+    if (this.#isClosed || !hasSpoken) return;
+    const next = new QueryProcess(this.#settings);
+    next.rest();
+    this.#idle.unshift(next);
   }
 }
 
-async function stream(
-  pages: AsyncIterable<Uint8Array>,
-  { child, prefix }: { readonly child: QueryProcess; readonly prefix: number },
-): Promise<void> {
-  for await (const bytes of pages) {
-    await child.send({ kind: "page", prefix, bytes });
-    await setImmediate();
+async function converse(
+  child: QueryProcess,
+  { order, reads }: { readonly order: QueryOrder; readonly reads: QueryReads },
+): Promise<Answer> {
+  const failures: unknown[] = [];
+  let message = await child.ask(order);
+  while (message.kind === "call") {
+    const answering = child.during(reads.answer(message.call));
+    const reply = await answering.catch((error: unknown) => void failures.push(error));
+    message = await child.ask({ kind: "reply", reply });
   }
+  if (failures.length > 0) throw failures[0];
+  if (message.kind === "answer") return message.answer;
+  const error = new SqlError(message.reason, { kind: message.errorKind, detail: message.detail });
+  // DuckDB may be missing or damaged, and Node remembers a failed import.
+  if (error.reason !== "SQL_INVALID" && error.reason !== "SQL_RESULT_TOO_LARGE") child.kill(error);
+  throw error;
 }

@@ -59,5 +59,5 @@ export { enrolShard, shardMethods } from "./shard-methods.ts";
 export { ShardRouter } from "./shard-router.ts";
 export { NearestNode } from "./nearest-node.ts";
 export { discoveryMethods, replicaMethods } from "./replica-methods.ts";
-export { querySql } from "./query-sql.ts";
 export { awaitIndex, columnsFromText, findPages, isMisfit, tableMethods } from "./table-methods.ts";
+export { inferColumns, querySql } from "./query-sql.ts";

@@ -14,12 +14,30 @@ const method: Query = {
   answerMsMax: 610_000,
 };
 
+const inferMethod: Method<{ readonly prefix: string }, etcd.InferColumnsResponse> = {
+  ...method,
+  path: "pyralog.cluster.v1.Sql/InferColumns",
+  request: etcd.inferColumnsRequestWire,
+  response: etcd.inferColumnsResponseWire,
+};
+
 /** @throws ChainError with a code of `etcd.sqlRefusals`, and what `call` throws */
-export async function querySql(
+export function querySql(
   call: (method: Query) => Promise<etcd.SqlResponse>,
 ): Promise<etcd.SqlResponse> {
+  return withTypedErrors(() => call(method));
+}
+
+/** Proposes a table's columns from all records of a prefix. It throws as `querySql` does. */
+export function inferColumns(
+  call: (method: typeof inferMethod) => Promise<etcd.InferColumnsResponse>,
+): Promise<etcd.InferColumnsResponse> {
+  return withTypedErrors(() => call(inferMethod));
+}
+
+async function withTypedErrors<Response>(call: () => Promise<Response>): Promise<Response> {
   try {
-    return await call(method);
+    return await call();
   } catch (cause) {
     if (!(cause instanceof ClientError)) throw cause;
     if (hasStatus(cause, "unimplemented")) {

@@ -32,6 +32,7 @@ import { partitionMethods } from "./services/partitions.ts";
 import { replicationMethods } from "./services/replication.ts";
 import { shardMethods } from "./services/shards.ts";
 import { watchMethods } from "./services/watch.ts";
+import { SqlQueries } from "./sql/queries.ts";
 import { sqlMethods } from "./sql/service.ts";
 import { tableMethods } from "./tables/service.ts";
 
@@ -46,7 +47,7 @@ export interface EtcdServerOptions {
   /** Names that HTTP requests may use for the server, besides `host`; `*` is any. */
   readonly hostNames?: readonly string[];
   /** Without it, SQL is off. */
-  readonly sql?: SqlConfig;
+  readonly queries?: SqlQueries;
   readonly log: Log;
 }
 
@@ -58,12 +59,13 @@ export interface EtcdServer {
 }
 
 export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
-  const { backend, replicator, hostNames = [], directory, ...listener } = options;
+  const { backend, replicator, hostNames = [], directory, queries: given, ...listener } = options;
   const handler = new ClusterHandler({ backend, replicator, nowSecond });
+  const queries = given ?? new SqlQueries(handler, undefined);
   return new GrpcServer({
     ...listener,
     methods: guarded(
-      { ...methodsOf(handler, directory), ...sqlMethods(handler, options) },
+      { ...methodsOf(handler, directory), ...sqlMethods(queries, options.host) },
       handler,
     ),
     http: createGateway(handler, {
@@ -75,6 +77,14 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
     messageBytesMax: limits.messageBytesMax,
     statusOf: (error) => statusOf(error, options.log),
   });
+}
+
+/** All listeners of a node share these, and so its query processes and their limit. */
+export function createSqlQueries(
+  { backend, replicator }: Pick<EtcdServerOptions, "backend" | "replicator">,
+  sql: SqlConfig,
+): SqlQueries {
+  return new SqlQueries(new ClusterHandler({ backend, replicator, nowSecond }), sql);
 }
 
 const damageRemedy =
@@ -94,7 +104,7 @@ function statusOf(error: unknown, log: Log): Status | undefined {
 /** Every gRPC method of the data port, from which `proto/` is generated. */
 export function dataPortMethods(backend: ClusterBackend): Methods {
   const handler = new ClusterHandler({ backend, nowSecond });
-  return { ...methodsOf(handler), ...sqlMethods(handler, { host: "" }) };
+  return { ...methodsOf(handler), ...sqlMethods(new SqlQueries(handler, undefined), "") };
 }
 
 export function methodsOf(handler: ClusterHandler, directory?: Promise<ClusterDirectory>): Methods {

@@ -1,6 +1,7 @@
 /** etcd 3.6's gRPC API, with its messages, codes and error texts, so that its clients work. */
 export {
   createEtcdServer,
+  createSqlQueries,
   dataPortMethods,
   type EtcdServer,
   type EtcdServerOptions,

@@ -6,7 +6,7 @@ import { finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { Writer, type etcd, type Message } from "@pyralog/chain/codec";
 import { holdsBefore } from "./compare.ts";
 import { ClusterError } from "./errors.ts";
-import { keyRange, type KeyRange } from "./key-range.ts";
+import { isInside, keyRange, type KeyRange } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
 import {
   checkRevision,
@@ -175,6 +175,7 @@ function rangesOf(reply: Reply): readonly KeyRange[] {
 const pageBytes = 192 * 1024;
 const pageKeys = 2000;
 const pageMisses = 64;
+const changesPerStep = 256;
 
 /**
  * Reads whole ranges at one revision, in pages, without the count that each Range would make.
@@ -201,37 +202,60 @@ class Scan {
   }
 
   /** @yields encoded RangeResponses with records only; some may be empty @throws ClusterError */
-  *pages(range: KeyRange): Generator<Uint8Array, void> {
+  *pages(range: KeyRange, recordsMax: number = pageKeys): Generator<Uint8Array, void> {
     const before = { main: this.revision + 1, sub: 0 };
     const writer = new Writer();
     for (let { from } = range, isDone = false; !isDone;) {
       if (this.#isReplaced()) throw new ClusterError("STATE_REPLACED");
       assertKept(this.#pin, [{ from, to: range.to }]);
       writer.clear();
-      const last = this.#fill(writer, { range: { from, to: range.to }, before });
+      const last = this.#fill(writer, { range: { from, to: range.to }, before, recordsMax });
       isDone = last === undefined;
       from = `${last}\0`;
       yield writer.finish();
     }
   }
 
+  /** @yields in steps, ranges with at least the keys that differ from those at another revision */
+  *changes(range: KeyRange, other: bigint): Generator<readonly KeyRange[], void> {
+    const versions = this.#versions;
+    const last = Math.max(this.revision, Number(other));
+    const first = Math.min(this.revision, Number(other));
+    if (checkRevision(versions, BigInt(first)) !== undefined || last > versions.revision) {
+      return yield [range];
+    }
+    // Following a write costs about as much as reading a record.
+    let left = versions.count(range) + pageKeys;
+    const found: KeyRange[] = [];
+    for (const { main, history } of versions.since(first + 1)) {
+      if (main > last) break;
+      if (--left < 0) return yield [range];
+      if (isInside(range, history.key)) found.push({ from: history.key, to: `${history.key}\0` });
+      if (left % changesPerStep === 0) yield found.splice(0);
+      if (this.#isReplaced()) throw new ClusterError("STATE_REPLACED");
+    }
+    yield found;
+  }
+
   /** Returns the last key of a full page; undefined at the end of the range. */
   #fill(
     writer: Writer,
-    { range, before }: { range: KeyRange; before: { main: number; sub: number } },
+    page: { range: KeyRange; before: { main: number; sub: number }; recordsMax: number },
   ): string | undefined {
+    const { range, before, recordsMax } = page;
     const { cache } = this.#versions;
     const missesMax = cache.misses + pageMisses;
-    let keys = 0;
+    let [keys, records] = [0, 0];
     for (const batch of this.#versions.batches(range)) {
       for (const history of batch) {
         const row = history.rowBefore(before);
         if (row !== undefined) {
           writer.uint32(recordTag);
           writer.bytes(this.#versions.encoded(row));
+          records++;
         }
         const isFull = ++keys === pageKeys || writer.position >= pageBytes;
-        if (isFull || cache.misses >= missesMax) return history.key;
+        if (isFull || records === recordsMax || cache.misses >= missesMax) return history.key;
       }
     }
     return undefined;

@@ -1,6 +1,6 @@
 /** Serves a member's clients, and tells the cluster where this member is reached. */
 import { assert } from "@pyralog/chain/base";
-import { createEtcdServer } from "#api/etcd";
+import { createEtcdServer, createSqlQueries } from "#api/etcd";
 import type { ClusterMember, OwnAddresses } from "#cluster/drivers";
 import { isLoopback, tcpAddressFromText, textFromTcpAddress, type ClusterConfig } from "#config";
 import { peerIdFromSecretKey } from "#io";
@@ -21,13 +21,14 @@ export async function openDataPort(
   { failed, ...served }: Served,
 ): Promise<{ close(): Promise<void> }> {
   const self = await peerIdFromSecretKey(order.secretKey);
-  const [config, { sql }] = [withOwnName(order.config, self), order];
+  const config = withOwnName(order.config, self);
+  const queries = createSqlQueries(served, order.sql);
   assert(config.listen !== undefined, "a cluster without clients is not started");
   const { host } = config.listen;
   const { standing } = served.backend;
   const hostNames = hostNamesOf(config, self);
   const listen = async (port: number): Promise<ReturnType<typeof createEtcdServer>> => {
-    const server = createEtcdServer({ ...served, sql, host, port, hostNames });
+    const server = createEtcdServer({ ...served, queries, host, port, hostNames });
     await listenAt({ host, port }, server);
     return server;
   };
@@ -48,6 +49,7 @@ export async function openDataPort(
     close: async () => {
       isClosed = true;
       await (await current).close();
+      await queries.close();
     },
   };
 }

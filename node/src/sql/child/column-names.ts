@@ -2,7 +2,7 @@
  * The column name of each field. JSON names are case-sensitive and SQL names are not, so a name in
  * a query can fit several fields. It then reads the field that it spells exactly, or is refused.
  */
-import { SqlError } from "../sql-error.ts";
+import { invalidQuery } from "../sql-error.ts";
 
 export interface ColumnNames {
   /** One name per field, in the same order. */
@@ -65,7 +65,7 @@ function checked(
   });
   if (wrong === undefined)
     return `${table} has several columns for ${quoted(spellings[0])}: ${listed}`;
-  throw new SqlError("SQL_INVALID", `${quoted(wrong)} is ambiguous in ${table}: ${listed}`);
+  throw invalidQuery("ambiguousColumn", `${quoted(wrong)} is ambiguous in ${table}: ${listed}`);
 }
 
 /**

@@ -6,6 +6,8 @@ import { SqlError } from "../sql-error.ts";
 interface Parts extends Pick<etcd.SqlResponse, "unreadable" | "warnings"> {
   readonly duckDb: typeof DuckDb;
   readonly bytesMax: number;
+  /** Writes a negative zero as the string `-0`; JSON would drop its sign. */
+  readonly isExact: boolean;
 }
 
 /** A row's tag and length. */
@@ -14,17 +16,14 @@ const framingBytes = 4;
 /** An encoded SqlResponse without revisions. @throws SqlError, and DuckDB's errors */
 export async function encodeResult(
   result: DuckDb.DuckDBResult,
-  { duckDb, bytesMax, unreadable, warnings }: Parts,
+  { duckDb, bytesMax, isExact, unreadable, warnings }: Parts,
 ): Promise<Uint8Array> {
-  const columns = result.columnNames().map((name, index) => {
-    const type = result.columnType(index);
-    return { name, type: type.alias ?? type.toString() };
-  });
+  const columns = columnsOf(result);
   // The library converts a struct by assignment to a plain object.
   if (columns.some(({ type }) => type.includes('"__proto__" '))) {
     throw new SqlError("SQL_INVALID", "a struct with the field __proto__ needs to_json(…)");
   }
-  const converter = converterOf(duckDb);
+  const converter = converterOf(duckDb, isExact);
   const rows: string[] = [];
   let bytes = 0;
   for await (const chunk of result) {
@@ -38,10 +37,23 @@ export async function encodeResult(
   return etcd.sqlResponseWire.encode({ columns, rows, revisions: [], unreadable, warnings });
 }
 
+export function columnsOf(
+  result: Pick<DuckDb.DuckDBResult, "columnCount" | "columnName" | "columnType">,
+): etcd.SqlResponse["columns"] {
+  return Array.from({ length: result.columnCount }, (_, index) => {
+    const type = result.columnType(index);
+    return { name: result.columnName(index), type: type.alias ?? type.toString() };
+  });
+}
+
 /** The library prints the infinities of these three types as the furthest dates. */
-function converterOf(duckDb: typeof DuckDb): DuckDb.DuckDBValueConverter<DuckDb.Json> {
+function converterOf(
+  duckDb: typeof DuckDb,
+  isExact: boolean,
+): DuckDb.DuckDBValueConverter<DuckDb.Json> {
   const { DuckDBDateValue, DuckDBTimestampSecondsValue, DuckDBTimestampMillisecondsValue } = duckDb;
   return (...[value, type, converter]) => {
+    if (isExact && Object.is(value, -0)) return "-0";
     if (value instanceof DuckDBDateValue && !value.isFinite) return infinity(value.days);
     if (value instanceof DuckDBTimestampSecondsValue && !value.isFinite)
       return infinity(value.seconds);

@@ -29,6 +29,24 @@ export class FieldTypes {
     return [...this.#fields.values()];
   }
 
+  get count(): number {
+    return this.#fields.size;
+  }
+
+  /** The fields and what was seen of them, as JSON. */
+  get summary(): string {
+    return JSON.stringify(this.all.map((field) => [field.name, field.summary]));
+  }
+
+  /** Has the effect of observing the values that gave the summary. */
+  absorb(summary: string): void {
+    const fields: readonly [string, readonly number[]][] = JSON.parse(summary);
+    for (const [name, seen] of fields) {
+      const spelling = Buffer.from(JSON.stringify(name));
+      this.#find(spelling, { start: 0, end: spelling.length })?.absorb(seen);
+    }
+  }
+
   /** Returns whether the value is a JSON object. Of two fields with one name, the last counts. */
   observe(bytes: Buffer, value: Span): boolean {
     this.repaired = undefined;

@@ -5,8 +5,6 @@ import { NumberType } from "./number-type.ts";
 import { hasLongFraction } from "./repair-json.ts";
 
 const seen = { string: 1, number: 2, boolean: 4, nested: 8 } as const;
-/** Random, and drawn after the records were written, so no record contains it. */
-const aliasPrefix = randomBytes(12).toString("hex");
 
 export class Field {
   readonly name: string;
@@ -26,7 +24,8 @@ export class Field {
   constructor(name: string, parts: { readonly spelling: Uint8Array; readonly isNamed: boolean }) {
     const isSpellable = name !== "" && !name.includes("\0") && name.isWellFormed();
     this.name = name;
-    this.alias = isSpellable ? name : aliasPrefix + Buffer.from(name, "utf16le").toString("hex");
+    // Drawn after the records were written, so no record contains it.
+    this.alias = isSpellable ? name : randomBytes(12).toString("hex");
     this.#spelling = parts.spelling;
     this.#isNamed = parts.isNamed;
   }
@@ -59,6 +58,19 @@ export class Field {
         "has fractions that -> and ->> round to DOUBLE; json_transform reads them as DECIMAL",
       this.hasLoneSurrogate && "has text with half of a surrogate pair, which is read as U+FFFD",
     ].filter((caveat) => caveat !== false);
+  }
+
+  /** What was seen, for `absorb`. */
+  get summary(): readonly number[] {
+    const flags = [this.hasLoneSurrogate, this.#hasLongNestedFraction].map(Number);
+    return [this.#kinds, ...flags, ...this.#numbers.summary];
+  }
+
+  absorb([kinds = 0, surrogate, fraction, ...numbers]: readonly number[]): void {
+    this.#kinds |= kinds;
+    this.hasLoneSurrogate ||= surrogate === 1;
+    this.#hasLongNestedFraction ||= this.#isNamed && fraction === 1;
+    this.#numbers.absorb(numbers);
   }
 
   isSpelled(bytes: Buffer, { start, end }: Span): boolean {

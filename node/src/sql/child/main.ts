@@ -1,48 +1,82 @@
-/** The entry of a query's process. It answers one query, and the node then kills it. */
+/** The entry of a query process. It answers one query at a time, until the node kills it. */
 import { writeFile } from "node:fs";
 import { setPriority } from "node:os";
-import { defined } from "@pyralog/chain/base";
 import { sqlLimits } from "../limits.ts";
-import type { FromChild, ToChild } from "../messages.ts";
+import type { FromChild, QueryOrder, Reply, ToChild } from "../messages.ts";
 import { SqlError } from "../sql-error.ts";
-import { Session } from "./session.ts";
+import { Engine } from "./engine.ts";
+import type { Store } from "./reading/store.ts";
+import { answerQuery } from "./session.ts";
+
+interface Pending extends PromiseWithResolvers<Reply> {
+  readonly onPage: ((page: Uint8Array) => void) | undefined;
+  failure?: { readonly reason: unknown };
+}
 
 const niceness = 5;
+const isLinux = process.platform === "linux";
 const tell = (message: FromChild): void => void process.send?.(message);
-let session: Session | undefined;
+const engine = new Engine(Number(process.argv[2]));
+/** A query waits until the one before it has been cleared away. */
+let ready = engine.prepare();
+let pending: Pending | undefined;
 
 // `process.exit` would wait for DuckDB's threads.
 process.on("disconnect", () => process.kill(process.pid, "SIGKILL"));
-process.on("message", (message: ToChild) => void handle(message).catch(refuse));
+process.on("message", hear);
 // `bin/guard.js` unrefs the IPC channel, which would let this process exit.
 process.channel?.ref();
 yieldToNode();
 
-async function handle(message: ToChild): Promise<void> {
-  switch (message.kind) {
-    case "query":
-      session = await Session.open(message);
-      return tell({ kind: "prefixes", prefixes: session.prefixes });
-    case "page":
-      return defined(session, "the query came first").append(message.prefix, message.bytes);
-    case "run":
-      return tell({ kind: "result", bytes: await defined(session, "the query came first").run() });
+const store: Store = (call, onPage) => {
+  pending = { ...Promise.withResolvers(), onPage };
+  tell({ kind: "call", call });
+  return pending.promise;
+};
+
+function hear(message: ToChild): void {
+  if (message.kind === "query") {
+    ready = ready.then(() => serve(message));
+  } else if (message.kind === "page") {
+    take(message.bytes);
+  } else {
+    const { reply } = message;
+    if (reply !== undefined && pending?.failure === undefined) pending?.resolve(reply);
+    else pending?.reject(pending.failure?.reason ?? new SqlError("SQL_INVALID", "a read failed"));
+    pending = undefined;
   }
 }
 
-function refuse(error: unknown): void {
-  const { reason, detail } =
-    error instanceof SqlError ? error : new SqlError("SQL_FAILED", String(error));
-  tell({ kind: "refused", reason, detail });
+/** A failure is reported after the call's last page, so that none reaches the next query. */
+function take(page: Uint8Array): void {
+  if (pending === undefined || pending.failure !== undefined) return;
+  try {
+    pending.onPage?.(page);
+  } catch (reason) {
+    pending.failure = { reason };
+  }
+}
+
+async function serve(order: QueryOrder): Promise<void> {
+  const reports = isLinux ? undefined : setInterval(reportMemory, sqlLimits.memoryCheckMs);
+  try {
+    tell({ kind: "answer", answer: await answerQuery(order, { engine, store }) });
+  } catch (error) {
+    const { reason, detail, kind } =
+      error instanceof SqlError ? error : new SqlError("SQL_FAILED", String(error));
+    tell({ kind: "refused", reason, detail, errorKind: kind });
+  }
+  clearInterval(reports);
+  await engine.prepare();
+}
+
+function reportMemory(): void {
+  tell({ kind: "memory", bytes: process.memoryUsage.rss() });
 }
 
 /** Lowers this process's CPU priority, and makes it the OOM killer's first choice. */
 function yieldToNode(): void {
-  if (process.platform === "linux") writeFile("/proc/self/oom_score_adj", "1000", () => undefined);
-  else {
-    const report = (): void => tell({ kind: "memory", bytes: process.memoryUsage.rss() });
-    setInterval(report, sqlLimits.memoryCheckMs);
-  }
+  if (isLinux) writeFile("/proc/self/oom_score_adj", "1000", () => undefined);
   try {
     setPriority(niceness);
   } catch {

@@ -43,6 +43,35 @@ export class NumberType {
     return this.#isInteger;
   }
 
+  /** What was seen, such that the maximum of two summaries is that of both sets of numbers. */
+  get summary(): readonly number[] {
+    const sizes = [this.#integerDigits, this.#scale].map((size) => Math.min(size, 2 ** 30));
+    const flags = [
+      !this.#isInteger,
+      !this.#isInt64,
+      this.#hasNonFinite,
+      this.#hasPrintedDouble,
+      this.#hasFullFraction,
+      this.#hasPadding,
+      this.#isBeyondPrecision,
+      this.#isBeyondRange,
+    ];
+    return [...sizes, ...flags.map(Number)];
+  }
+
+  absorb([integerDigits = 0, scale = 0, ...flags]: readonly number[]): void {
+    this.#integerDigits = Math.max(this.#integerDigits, integerDigits);
+    this.#scale = Math.max(this.#scale, scale);
+    this.#isInteger &&= flags[0] === 0;
+    this.#isInt64 &&= flags[1] === 0;
+    this.#hasNonFinite ||= flags[2] === 1;
+    this.#hasPrintedDouble ||= flags[3] === 1;
+    this.#hasFullFraction ||= flags[4] === 1;
+    this.#hasPadding ||= flags[5] === 1;
+    this.#isBeyondPrecision ||= flags[6] === 1;
+    this.#isBeyondRange ||= flags[7] === 1;
+  }
+
   /** Takes a JSON number, `NaN` or an infinity. */
   observe(bytes: Buffer, { start, end }: Span): void {
     const first = bytes[start] === 0x2d ? start + 1 : start;

@@ -1,124 +1,136 @@
-/** One locked-down, in-memory DuckDB with the tables of one query. */
+/** Answers one query: parse it, read what it needs into DuckDB, and execute it. */
 import type * as DuckDb from "@duckdb/node-api";
-import { defined } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
 import { sqlLimits } from "../limits.ts";
-import type { QueryOrder } from "../messages.ts";
-import { memoryExceeded, SqlError } from "../sql-error.ts";
+import type { Answer, Parameter, QueryOrder } from "../messages.ts";
+import { invalidQuery } from "../sql-error.ts";
+import { describeQuery } from "./describe-query.ts";
 import { encodeResult } from "./encode-result.ts";
+import type { Engine, Workspace } from "./engine.ts";
+import { inferColumns } from "./infer-columns.ts";
+import { bindAll, checkedParameters } from "./parameters.ts";
 import { PrefixTable } from "./prefix-table.ts";
+import { queryError } from "./query-error.ts";
+import type { Store } from "./reading/store.ts";
+import { load, relationsOf, type Loading, type Report } from "./relations.ts";
 import { statementFrom } from "./statement.ts";
+import type { Relation } from "./reading/relation.ts";
 
-/** In this order: the temporary directory cannot be changed once external access is off. */
-const lockdown = `
-  set temp_directory = '';
-  set enable_external_access = false;
-  set disabled_filesystems = 'LocalFileSystem';
-  set TimeZone = 'UTC';
-  create macro records(prefix) as table from query_table('records_' || hex(prefix));
-  set lock_configuration = true`;
+interface Prepared extends Loading {
+  readonly order: QueryOrder;
+  readonly relations: readonly Relation[];
+}
 
 const decimalOverflow = /(?:Out of Range|Conversion) Error: .*DECIMAL/;
+const spaceOrComment = String.raw`(?:\s|--[^\n]*\n|/\*(?:[^*]|\*(?!/))*\*/)`;
+const explainPattern = new RegExp(
+  String.raw`^${spaceOrComment}*explain\b(${spaceOrComment}+analy[sz]e\b)?`,
+  "i",
+);
+const explainColumns = [
+  { name: "table", type: "VARCHAR" },
+  { name: "read", type: "VARCHAR" },
+  { name: "records", type: "BIGINT" },
+  { name: "fields", type: "VARCHAR" },
+];
 
-interface Parts {
-  readonly duckDb: typeof DuckDb;
-  readonly connection: DuckDb.DuckDBConnection;
-  readonly order: QueryOrder;
-  readonly tables: readonly PrefixTable[];
-}
-
-export class Session {
-  readonly #parts: Parts;
-
-  private constructor(parts: Parts) {
-    this.#parts = parts;
-  }
-
-  /** @throws SqlError */
-  static async open(order: QueryOrder): Promise<Session> {
-    const duckDb = await loadDuckDb();
-    // The library prints times in the machine's zone, whatever DuckDB's `TimeZone` is.
-    duckDb.DuckDBTimestampTZValue.timezoneOffsetInMinutes = 0;
-    const instance = await duckDb.DuckDBInstance.create(":memory:", {
-      threads: "1",
-      memory_limit: `${order.memoryBytesMax}B`,
-      autoinstall_known_extensions: "false",
-      autoload_known_extensions: "false",
-      allow_community_extensions: "false",
-    });
-    const connection = await instance.connect();
-    await connection.run(lockdown);
-    const parse = "select json_serialize_sql($1::varchar)";
-    const tree = (await connection.runAndReadAll(parse, [order.query])).value(0, 0);
-    const statement = statementFrom(String(tree));
-    const tables: PrefixTable[] = [];
-    for (const prefix of statement.prefixes) {
-      tables.push(await PrefixTable.create({ connection, prefix, query: order.query, statement }));
-    }
-    return new Session({ duckDb, connection, order, tables });
-  }
-
-  get prefixes(): readonly string[] {
-    return this.#parts.tables.map(({ prefix }) => prefix);
-  }
-
-  append(prefix: number, page: Uint8Array): void {
-    try {
-      defined(this.#parts.tables[prefix], "the query names the prefix").append(page);
-    } catch (error) {
-      throw this.#explained(error);
-    }
-  }
-
-  /** An encoded SqlResponse. @throws SqlError */
-  async run(): Promise<Uint8Array> {
-    const { tables } = this.#parts;
-    try {
-      for (const table of tables) table.finish();
-      // Long fractions may be amounts or doubles, so they stay exact unless the query then fails.
-      return await this.#execute(false).catch((error: unknown) => {
-        const isOverflow = decimalOverflow.test(String(error));
-        if (isOverflow && tables.some((one) => one.hasLongDecimals)) return this.#execute(true);
-        throw error;
-      });
-    } catch (error) {
-      throw this.#explained(error);
-    }
-  }
-
-  async #execute(prefersDouble: boolean): Promise<Uint8Array> {
-    const { duckDb, connection, order, tables } = this.#parts;
-    const all: string[] = [];
-    for (const table of tables) all.push(...(await table.createView(prefersDouble)));
-    const more = all.splice(sqlLimits.warningsMax).length;
-    const warnings = more === 0 ? all : [...all, `there are ${more} more warnings`];
-    const unreadable = tables.flatMap((table) => table.unreadable);
-    // Not `stream`, which silently truncates the result if the query fails.
-    const result = await connection.run(order.query);
-    return encodeResult(result, { duckDb, bytesMax: order.resultBytesMax, unreadable, warnings });
-  }
-
-  #explained(error: unknown): unknown {
-    if (error instanceof SqlError || !(error instanceof Error)) return error;
-    const { order, tables } = this.#parts;
-    const message = error.message.replace(/^Failed to [\w ]+: /, "");
-    if (/^Out of Memory|^(?:could not|failed to) allocate/i.test(message)) {
-      return memoryExceeded(order.memoryBytesMax);
-    }
-    const empty = message.startsWith("Binder") ? tables.find((one) => one.isEmpty) : undefined;
-    const hint = empty && `records('${empty.prefix}') has no records, and so no fields. `;
-    return new SqlError("SQL_INVALID", (hint ?? "") + message);
-  }
-}
-
-async function loadDuckDb(): Promise<typeof DuckDb> {
+/** @throws SqlError, and what the store throws */
+export async function answerQuery(
+  order: QueryOrder,
+  { engine, store }: { readonly engine: Engine; readonly store: Store },
+): Promise<Answer> {
+  if (order.mode === "infer") return { bytes: await inferColumns(order.query, store) };
+  const workspace = await engine.workspaceFor(order.user);
+  const [explain = "", analyze] = explainPattern.exec(order.query) ?? [];
+  const query = order.query.slice(explain.length);
+  const { memoryBytesMax } = order;
+  let hint = "";
   try {
-    return await import("@duckdb/node-api");
+    const loading = { engine, workspace, store, ...(await parse(query, { order, workspace })) };
+    const used = await relationsOf(loading);
+    const reports = await load(used, loading);
+    const prepared = { ...loading, order, relations: [...used.keys()] };
+    const empty = prepared.relations.find((one) => one instanceof PrefixTable && one.isEmpty);
+    hint = empty ? `${empty.name} has no records, and so no fields. ` : "";
+    if (loading.isDescribed) return await describe(prepared, explain === "" ? undefined : []);
+    if (explain === "") return { bytes: await execute(prepared) };
+    if (analyze !== undefined) await execute(prepared);
+    return await describe(prepared, reports);
   } catch (error) {
-    const cause = String(error).split("\n")[0];
-    throw new SqlError(
-      "SQL_DISABLED",
-      "this node cannot load DuckDB, an optional dependency; run `npm install @duckdb/node-api` " +
-        `where the node is installed (${cause})`,
+    throw queryError(error, { memoryBytesMax, hint });
+  }
+}
+
+async function parse(
+  query: string,
+  { order, workspace }: Pick<Prepared, "order" | "workspace">,
+): Promise<Pick<Loading, "query" | "statement" | "parameters" | "isDescribed">> {
+  const serialize = "select json_serialize_sql($1::varchar)";
+  const tree = (await workspace.connection.runAndReadAll(serialize, [query])).value(0, 0);
+  const statement = statementFrom(String(tree));
+  const parameters = checkedParameters(order.parameters);
+  const isDescribed = order.mode === "describe";
+  if (!isDescribed) assertGiven(statement.parameters, parameters);
+  return { query, statement, parameters, isDescribed };
+}
+
+function assertGiven(numbers: readonly number[], given: readonly Parameter[]): void {
+  const wanted = numbers.reduce((most, number) => Math.max(most, number), 0);
+  if (wanted === given.length) return;
+  const takes = wanted === 1 ? "1 parameter" : `${wanted} parameters`;
+  throw invalidQuery("parameter", `the query takes ${takes}, but got ${given.length}`);
+}
+
+/** With reports, the answer of EXPLAIN. */
+async function describe(prepared: Prepared, reports?: readonly Report[]): Promise<Answer> {
+  for (const relation of prepared.relations) await relation.finish(false);
+  const { columns, parameterTypes } = await describeQuery(prepared);
+  const rows = (reports ?? []).map((report) =>
+    JSON.stringify([report.table, report.read, String(report.records), report.fields]),
+  );
+  const shown = { columns: reports === undefined ? columns : explainColumns, rows };
+  const bytes = etcd.sqlResponseWire.encode({ ...etcd.sqlResponseWire.empty(), ...shown });
+  return { bytes, parameterTypes };
+}
+
+/** Long fractions may be amounts or doubles, so they stay exact unless the query then fails. */
+async function execute(prepared: Prepared): Promise<Uint8Array> {
+  try {
+    return await executeOnce(prepared, false);
+  } catch (error) {
+    const isLong = prepared.relations.some(
+      (one) => one instanceof PrefixTable && one.hasLongDecimals,
     );
+    if (isLong && decimalOverflow.test(String(error))) return executeOnce(prepared, true);
+    throw error;
+  }
+}
+
+async function executeOnce(prepared: Prepared, prefersDouble: boolean): Promise<Uint8Array> {
+  const { workspace, order, relations } = prepared;
+  const all: string[] = [];
+  for (const relation of relations) all.push(...(await relation.finish(prefersDouble)));
+  const more = all.splice(sqlLimits.warningsMax).length;
+  return encodeResult(await run(workspace, prepared), {
+    duckDb: workspace.duckDb,
+    bytesMax: order.resultBytesMax,
+    isExact: order.mode === "exact",
+    unreadable: relations.flatMap(({ unreadable }) => unreadable),
+    warnings: more === 0 ? all : [...all, `there are ${more} more warnings`],
+  });
+}
+
+/** Not `stream`, which silently truncates the result if the query fails. */
+async function run(
+  workspace: Workspace,
+  { query, parameters }: Prepared,
+): Promise<DuckDb.DuckDBResult> {
+  if (parameters.length === 0) return workspace.connection.run(query);
+  const statement = await workspace.connection.prepare(query);
+  try {
+    await bindAll(statement, { workspace, parameters });
+    return await statement.run();
+  } finally {
+    statement.destroySync();
   }
 }

@@ -1,16 +1,22 @@
-/** Checks the syntax tree that DuckDB's parser gives for a query, and finds its prefixes. */
+/** Checks the syntax tree that DuckDB's parser gives for a query, and finds what it reads. */
 import { sqlLimits } from "../limits.ts";
-import { SqlError } from "../sql-error.ts";
+import { invalidQuery } from "../sql-error.ts";
+import { at, descendants, folded, listAt, textAt, type Tree } from "./syntax-tree.ts";
+import { tableUses, type TableUse } from "./table-uses.ts";
 
 export interface Statement {
-  readonly prefixes: readonly string[];
+  readonly uses: readonly TableUse[];
   /** Whether it selects columns without naming them. */
   readonly hasStar: boolean;
   /** The names that may be columns, as the query spells them. */
   readonly references: ReadonlySet<string>;
+  /** The folded names that may be columns; undefined if it may use columns without naming them. */
+  readonly needed: ReadonlySet<string> | undefined;
+  /** Whether it is a form of SHOW that has no query. */
+  readonly showsCatalog: boolean;
+  /** The numbers of the parameters that it uses. */
+  readonly parameters: readonly number[];
 }
-
-type Tree = Readonly<Record<string, unknown>>;
 
 /** The allowed table functions. Others read files, change settings, or run unchecked SQL. */
 const tableFunctions = ["records", "range", "generate_series", "unnest", "json_each", "json_tree"];
@@ -22,29 +28,58 @@ const readingNodes = new Set([
   "CTE_NODE",
 ]);
 const oneSelect = "only one SELECT statement is allowed";
+const readOnly = `SQL is read-only: ${oneSelect}`;
 
 /** `serialized` is the output of `json_serialize_sql`. @throws SqlError */
 export function statementFrom(serialized: string): Statement {
   const root: unknown = JSON.parse(serialized);
   assertOneStatement(root);
-  const prefixes = new Set<string>();
-  const references = new Set<string>();
-  let hasStar = false;
-  const pending: unknown[] = [root];
-  for (const tree of pending) {
-    if (!isTree(tree)) continue;
-    const type = typeof tree["type"] === "string" ? tree["type"] : "";
-    if (type.endsWith("_NODE") && !readingNodes.has(type)) throw invalid(oneSelect);
-    const prefix = type === "TABLE_FUNCTION" ? prefixOf(tree["function"]) : undefined;
-    if (prefix !== undefined) prefixes.add(prefix);
-    hasStar ||= type === "STAR";
-    for (const name of namesIn(tree)) references.add(name);
-    for (const branch of Object.values(tree)) pending.push(branch);
+  const trees = descendants(root);
+  for (const tree of trees) assertAllowed(tree);
+  const uses = tableUses(root);
+  if (new Set(uses.map(({ kind, name }) => kind + name)).size > sqlLimits.prefixesMax) {
+    throw invalidQuery("limit", `a query reads at most ${sqlLimits.prefixesMax} prefixes`);
   }
-  if (prefixes.size > sqlLimits.prefixesMax) {
-    throw invalid(`a query reads at most ${sqlLimits.prefixesMax} prefixes`);
+  const references = new Set(trees.flatMap(namesIn));
+  // `customer.upper()` has its column among the names of the function.
+  const receivers = trees
+    .filter((tree) => tree["class"] === "FUNCTION")
+    .flatMap((tree) => listAt(tree, "qualified_name.path").slice(0, -1).map(String));
+  const aliases = new Set(uses.map(({ alias }) => alias));
+  const usesAll = trees.some((tree) => usesUnnamedColumns(tree, aliases));
+  return {
+    uses,
+    hasStar: trees.some((tree) => tree["type"] === "STAR"),
+    references,
+    needed: usesAll ? undefined : new Set([...references, ...receivers].map(folded)),
+    showsCatalog: trees.some((tree) => tree["type"] === "SHOW_REF" && !tree["query"]),
+    parameters: listAt(root, "statements.0.named_param_map").map(parameterNumber),
+  };
+}
+
+function assertOneStatement(root: unknown): void {
+  if (at(root, "error_type") === "parser") {
+    throw invalidQuery("syntax", textAt(root, "error_message"));
   }
-  return { prefixes: [...prefixes], hasStar, references };
+  if (at(root, "error") !== false) throw invalidQuery("write", readOnly);
+  if (at(root, "statements.length") !== 1) throw invalidQuery("syntax", oneSelect);
+}
+
+function assertAllowed(tree: Tree): void {
+  const type = typeof tree["type"] === "string" ? tree["type"] : "";
+  if (type.endsWith("_NODE") && !readingNodes.has(type)) throw invalidQuery("write", readOnly);
+  if (type !== "TABLE_FUNCTION") return;
+  const call = tree["function"];
+  const name = textAt(call, "function_name").toLowerCase();
+  if (!tableFunctions.includes(name)) {
+    const allowed = `the table functions are ${tableFunctions.join(", ")}`;
+    throw invalidQuery("unsupported", `${name}() is not allowed; ${allowed}`);
+  }
+  const isString = at(call, "arguments.0.expression.literal.kind") === "STRING";
+  if (name === "records" && !(isString && at(call, "arguments.length") === 1)) {
+    const example = "such as records('/orders/')";
+    throw invalidQuery("syntax", `records() takes one prefix in single quotes, ${example}`);
+  }
 }
 
 /** The names in a column reference, a `USING` clause or a `PIVOT`'s groups. */
@@ -54,35 +89,20 @@ function namesIn(tree: Tree): readonly string[] {
     .filter((name) => typeof name === "string");
 }
 
-function assertOneStatement(root: unknown): void {
-  if (at(root, "error_type") === "parser") throw invalid(String(at(root, "error_message")));
-  if (at(root, "error") !== false || at(root, "statements.length") !== 1) throw invalid(oneSelect);
+/** A table's alias as a value stands for its whole row, also in `alias.to_json()`. */
+function usesUnnamedColumns(tree: Tree, aliases: ReadonlySet<string>): boolean {
+  const { type } = tree;
+  if (type === "STAR" || type === "POSITIONAL_REFERENCE" || type === "PIVOT") return true;
+  if (tree["ref_type"] === "NATURAL" || listAt(tree, "column_name_alias").length > 0) return true;
+  const value =
+    type === "FUNCTION"
+      ? listAt(tree, "qualified_name.path").at(-2)
+      : listAt(tree, "column_names").at(-1);
+  return typeof value === "string" && aliases.has(folded(value));
 }
 
-/** Undefined for the other functions that are allowed. */
-function prefixOf(call: unknown): string | undefined {
-  const name = String(at(call, "function_name")).toLowerCase();
-  if (!tableFunctions.includes(name)) {
-    throw invalid(`${name}() is not allowed; the table functions are ${tableFunctions.join(", ")}`);
-  }
-  if (name !== "records") return undefined;
-  const literal = at(call, "arguments.0.expression.literal");
-  const text = at(literal, "text") ?? "";
-  const isString = at(literal, "kind") === "STRING" && typeof text === "string";
-  if (isString && at(call, "arguments.length") === 1) return text;
-  throw invalid("records() takes one prefix in single quotes, such as records('/orders/')");
-}
-
-function at(tree: unknown, path: string): unknown {
-  return path
-    .split(".")
-    .reduce((branch, name) => (isTree(branch) ? branch[name] : undefined), tree);
-}
-
-function isTree(value: unknown): value is Tree {
-  return typeof value === "object" && value !== null;
-}
-
-function invalid(detail: string): SqlError {
-  return new SqlError("SQL_INVALID", detail);
+function parameterNumber(entry: unknown): number {
+  const name = textAt(entry, "key");
+  if (/^[1-9]\d*$/.test(name) && Number(name) <= sqlLimits.parametersMax) return Number(name);
+  throw invalidQuery("parameter", `parameters are $1 to $${sqlLimits.parametersMax}, not $${name}`);
 }

@@ -1,4 +1,5 @@
 /** The SELECT that turns the stored rows of a prefix into the columns of `records()`. */
+import { identifier, literal } from "./syntax-tree.ts";
 
 export interface Column {
   readonly name: string;
@@ -43,12 +44,4 @@ export function viewQuery(
   });
   return `select key, value, created as create_revision, modified as mod_revision
     ${columns.join("")} from (select * ${extracted.join("")} from ${table})`;
-}
-
-function literal(text: string): string {
-  return `'${text.replaceAll("'", "''")}'`;
-}
-
-function identifier(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
 }

@@ -1,12 +1,43 @@
+/** Queries in this process: the calls of a query process go straight to the node's side. */
 import { etcd } from "@pyralog/chain/codec";
-import { Session } from "../../../src/sql/child/session.ts";
+import { Engine } from "../../../src/sql/child/engine.ts";
+import { answerQuery } from "../../../src/sql/child/session.ts";
+import { QueryReads } from "../../../src/sql/query-reads.ts";
+import { Summaries } from "../../../src/sql/summaries.ts";
 
-export const open = (query) =>
-  Session.open({ kind: "query", query, memoryBytesMax: 2 ** 28, resultBytesMax: 2 ** 18 });
+const limits = { memoryBytesMax: 2 ** 28, resultBytesMax: 2 ** 18 };
+const engine = new Engine(limits.memoryBytesMax);
 
-/** Every prefix has these values. */
+export async function ask(source, { summaries = new Summaries(), ...order }) {
+  const current = {};
+  const send = (page) => Promise.resolve(current.onPage(page));
+  const reads = new QueryReads({ source, summaries, indexBytesMax: 2 ** 16, send });
+  const store = (call, onPage) => {
+    current.onPage = onPage;
+    return reads.answer(call);
+  };
+  try {
+    const usual = { kind: "query", mode: "run", parameters: [], user: "", ...limits };
+    const answered = await answerQuery({ ...usual, ...order }, { engine, store });
+    return { ...answered, revisions: reads.revisions };
+  } finally {
+    reads.close();
+  }
+}
+
+export function decoded({ bytes, ...answered }) {
+  const { columns, rows, ...rest } = etcd.sqlResponseWire.decode(bytes);
+  return {
+    ...rest,
+    ...answered,
+    types: columns.map(({ type }) => type),
+    columns: columns.map(({ name }) => name),
+    rows: rows.map((row) => JSON.parse(row)),
+  };
+}
+
+/** Every prefix has these values. The result also lists the prefixes that were opened. */
 export async function answer(query, values = []) {
-  const session = await open(query);
   const kvs = values.map((value, at) => ({
     ...etcd.keyValueWire.empty(),
     key: Buffer.from(`k${at}`),
@@ -15,12 +46,10 @@ export async function answer(query, values = []) {
     modRevision: 2n ** 40n + BigInt(at),
   }));
   const page = etcd.rangeResponseWire.encode({ ...etcd.rangeResponseWire.empty(), kvs });
-  for (const prefix of session.prefixes.keys()) session.append(prefix, page);
-  const { columns, rows, ...rest } = etcd.sqlResponseWire.decode(await session.run());
-  return {
-    ...rest,
-    types: columns.map(({ type }) => type),
-    columns: columns.map(({ name }) => name),
-    rows: rows.map((row) => JSON.parse(row)),
+  const prefixes = [];
+  const open = (opened) => {
+    prefixes.push(...opened.map(String));
+    return { revisions: [], pages: () => [page], close: () => undefined };
   };
+  return { ...decoded(await ask({ tables: () => [], open }, { query })), prefixes };
 }

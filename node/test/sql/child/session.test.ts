@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { DuckDBTimestampTZValue } from "@duckdb/node-api";
 import { describe, it } from "mocha";
-import { answer, open } from "./a-session.ts";
+import { answer } from "./a-session.ts";
 
 describe("a query's DuckDB", () => {
   it("gives fields as exact columns, and NULL for values that are not JSON objects", async () => {
@@ -51,7 +51,7 @@ describe("a query's DuckDB", () => {
   });
 
   it("finds prefixes wherever the parser does, and nowhere else", async () => {
-    const { prefixes } = await open(`
+    const { prefixes } = await answer(`
       with a as (from RECORDS('/it''s/')) -- records('/comment/')
       select 'records(''/text/'')', (select count(*) from "records"($$/é/$$))
       from a join records('/A/') using (key) union all select key, 1 from records('/a/')`);

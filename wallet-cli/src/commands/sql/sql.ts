@@ -10,6 +10,8 @@ import { csvFromResult, tableFromResult } from "./formats.ts";
 
 export interface SqlWords extends DataPlace {
   readonly query: string;
+  /** Text that takes the type of its place in the query, like a literal in quotes. */
+  readonly parameters: readonly string[];
   readonly revisions: string | undefined;
   readonly format: string | undefined;
 }
@@ -19,10 +21,14 @@ export async function runSql(context: Context, words: SqlWords): Promise<void> {
   const { query, format = output.json ? "json" : "table" } = words;
   if (!["table", "json", "csv"].includes(format)) throw usage("--format is table, json or csv");
   if (output.json && format !== "json") throw usage(`give --json or --format ${format}, not both`);
-  const request = { query, revisions: words.revisions?.split(",").map(revisionFrom) ?? [] };
+  const request = {
+    query,
+    revisions: words.revisions?.split(",").map(revisionFrom) ?? [],
+    parameters: words.parameters.map((value) => ({ value, type: "", isNull: false })),
+  };
   const response = await onNode(context, {
     place: words,
-    needs: "read on the whole of each prefix in records(…)",
+    needs: "read on the whole of each table's prefix, and of each in records(…)",
     work: (node) => querySql((method) => node.call(method, request)),
   });
   const result = {

@@ -55,7 +55,7 @@ const services: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "auth/user/list": "UserList",
     "auth/user/revoke": "UserRevokeRole",
   },
-  "pyralog.cluster.v1.Sql": { "sql/query": "Query" },
+  "pyralog.cluster.v1.Sql": { "sql/query": "Query", "sql/infercolumns": "InferColumns" },
   "v3lockpb.Lock": { "lock/lock": "Lock", "lock/unlock": "Unlock" },
   "v3electionpb.Election": {
     "election/campaign": "Campaign",

@@ -2,17 +2,20 @@
  * The records of a query's prefixes, as the caller may read them. A prefix is cut where the home of
  * its keys changes, and each home, this shard included, is read at one revision.
  */
-import { bytesFromLatin1, bytesFromText, defined, latin1FromBytes } from "@pyralog/chain/base";
+import { setImmediate } from "node:timers/promises";
+import { bytesFromLatin1, defined, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { Caller } from "#api/grpc";
 import { ClusterError, endless, type KeyRange } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
-import { SqlError, type Snapshot } from "#sql";
+import type { Bound } from "#cluster/tables";
+import { clipped, hullOf, SqlError, sqlLimits, type Selection, type Snapshot } from "#sql";
 import { valueOf, type ClusterHandler } from "../cluster-handler.ts";
 import { withCommonRevision } from "./common-revision.ts";
+import { openIndex } from "../tables/open-index.ts";
 
 interface Asked {
-  readonly prefixes: readonly string[];
+  readonly prefixes: readonly Uint8Array[];
   readonly revisions: readonly etcd.ShardRevision[];
   readonly caller: Caller;
 }
@@ -62,22 +65,104 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
   const revisionAt = ({ id }: Home): bigint => defined(revisions.get(id), "each home was asked");
   return {
     revisions: samples.map(({ home }) => ({ shard: home.name, revision: revisionAt(home) })),
-    async *pages(prefix) {
-      for (const piece of pieces[prefix] ?? []) {
-        if (piece.home.id === "") yield* scan.pages(piece.range);
-        else yield* remotePages(handler, { piece, caller, revision: revisionAt(piece.home) });
-      }
-    },
+    ...recordsOf(handler, { pieces, revisionAt, scan, caller }),
+    ...changesOf(handler, { pieces, revisionAt, scan }),
     close: scan.close,
   };
 }
 
-function rangeOf(prefix: string): KeyRange {
-  if (prefix === "") return { from: "\0", to: endless };
-  return rangeOfPrefix(latin1FromBytes(bytesFromText(prefix)));
+interface Opened {
+  /** By prefix. */
+  readonly pieces: readonly (readonly Piece[])[];
+  readonly revisionAt: (home: Home) => bigint;
+  readonly scan: ReturnType<ClusterHandler["backend"]["machine"]["reads"]["scan"]>;
+  readonly caller: Caller;
 }
 
-function requestOf({ from, to }: KeyRange): etcd.RangeRequest {
+function recordsOf(
+  handler: ClusterHandler,
+  { pieces, revisionAt, scan, caller }: Opened,
+): Pick<Snapshot, "pages" | "lookup"> {
+  return {
+    async *pages(prefix, selection) {
+      const recordsMax = selection?.recordsMax;
+      for (const { home, range } of (pieces[prefix] ?? []).flatMap((one) => cut(one, selection))) {
+        const read = { piece: { home, range }, caller, revision: revisionAt(home), recordsMax };
+        if (home.id !== "") yield* remotePages(handler, read);
+        else yield* scan.pages(range, recordsMax);
+      }
+    },
+    async *lookup(prefix, { table, column, bounds, range: wanted }) {
+      const selection = { ranges: [wanted] };
+      for (const { home, range } of (pieces[prefix] ?? []).flatMap((one) => cut(one, selection))) {
+        const revision = Number(revisionAt(home));
+        // A home's revision means nothing in another, to which the keys may have moved.
+        if (homeOf(handler, range).id !== home.id) throw new ClusterError("REPLICA_MOVING");
+        const pages = await openIndex(handler, {
+          table,
+          column,
+          ...endsOf(bounds),
+          range,
+          revision,
+        });
+        yield* pages ?? [undefined];
+      }
+    },
+  };
+}
+
+/** Each range of another home costs a round trip, so many are read as one. */
+function cut({ range, home }: Piece, selection: Selection | undefined): readonly Piece[] {
+  const ranges = clipped(selection?.ranges ?? [range], range);
+  const areMany = home.id !== "" && ranges.length > sqlLimits.remoteRangesMax;
+  return (areMany ? [hullOf(ranges)] : ranges).map((one) => ({ range: one, home }));
+}
+
+/** No sort key has a NUL, so one at the end of a bound marks the key after it. */
+function endsOf({ from, to }: KeyRange): { lower: Bound; upper: Bound | undefined } {
+  return {
+    lower: { sortKey: sortKeyOf(from), isInclusive: !from.endsWith("\0") },
+    upper: to === endless ? undefined : { sortKey: sortKeyOf(to), isInclusive: to.endsWith("\0") },
+  };
+}
+
+function sortKeyOf(bound: string): string {
+  return bound.endsWith("\0") ? bound.slice(0, -1) : bound;
+}
+
+/** A move brings keys with their old revisions, so marks from before one do not compare. */
+function changesOf(
+  { backend: { machine } }: ClusterHandler,
+  { pieces, revisionAt, scan }: Omit<Opened, "caller">,
+): Pick<Snapshot, "markOf" | "changedSince"> {
+  const { version } = machine.replicas.routes.shards.state.map;
+  const markOf: Snapshot["markOf"] = (prefix) => ({
+    layout: JSON.stringify([version, pieces[prefix]]),
+    revisions: (pieces[prefix] ?? []).map(({ home }) => revisionAt(home)),
+  });
+  return {
+    markOf,
+    async *changedSince(prefix, mark) {
+      const isComparable = mark.layout === markOf(prefix).layout;
+      for (const [at, { range, home }] of (pieces[prefix] ?? []).entries()) {
+        const marked = mark.revisions[at] ?? 0n;
+        if (isComparable && marked === revisionAt(home)) continue;
+        for (const step of isComparable && home.id === ""
+          ? scan.changes(range, marked)
+          : [[range]]) {
+          yield* step;
+          await setImmediate();
+        }
+      }
+    },
+  };
+}
+
+function rangeOf(prefix: Uint8Array): KeyRange {
+  return prefix.length === 0 ? { from: "\0", to: endless } : rangeOfPrefix(latin1FromBytes(prefix));
+}
+
+export function requestOf({ from, to }: KeyRange): etcd.RangeRequest {
   const rangeEnd = bytesFromLatin1(to === endless ? "\0" : to);
   return { ...etcd.rangeRequestWire.empty(), key: bytesFromLatin1(from), rangeEnd };
 }
@@ -137,11 +222,13 @@ interface RemoteRead {
   readonly piece: Piece;
   readonly caller: Caller;
   readonly revision: bigint;
+  readonly recordsMax?: number | undefined;
 }
 
 async function* remotePages(handler: ClusterHandler, read: RemoteRead): AsyncGenerator<Uint8Array> {
   const { home, range } = read.piece;
-  for (let { from } = range, limit = remotePageKeysMax; ;) {
+  const limitMax = BigInt(read.recordsMax ?? remotePageKeysMax);
+  for (let { from } = range, limit = limitMax; ;) {
     const piece = { home, range: { from, to: range.to } };
     const answer = await readRemote(handler, { ...read, piece, limit }).catch((error: unknown) => {
       const isLarge = error instanceof ClusterError && error.code === "REPLICA_RESPONSE_LOST";
@@ -151,11 +238,11 @@ async function* remotePages(handler: ClusterHandler, read: RemoteRead): AsyncGen
       limit = (limit + 7n) / 8n;
       continue;
     }
-    yield answer.bytes;
     const last = answer.page.kvs.at(-1);
+    if (last !== undefined) yield answer.bytes;
     if (!answer.page.more || last === undefined) return;
     from = `${latin1FromBytes(last.key)}\0`;
-    if (answer.bytes.length < 2 ** 18 && limit < remotePageKeysMax) limit *= 2n;
+    if (answer.bytes.length < 2 ** 18 && limit < limitMax) limit *= 2n;
   }
 }
 

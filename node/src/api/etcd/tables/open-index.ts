@@ -16,8 +16,8 @@ export interface ValueBound {
 export interface IndexLookup {
   readonly table: etcd.Table;
   readonly column: string;
-  readonly lower?: ValueBound | undefined;
-  readonly upper?: ValueBound | undefined;
+  readonly lower?: ValueBound | Bound | undefined;
+  readonly upper?: ValueBound | Bound | undefined;
   /** Within the table's prefix, and all in one home. */
   readonly range: KeyRange;
   /** A revision of that home. */
@@ -55,8 +55,8 @@ export async function openIndex(
 
 type Reader = (read: IndexRead) => Promise<IndexPage>;
 
-function boundOf(type: ColumnType, bound: ValueBound | undefined): Bound | undefined {
-  if (bound === undefined) return undefined;
+function boundOf(type: ColumnType, bound: IndexLookup["lower"]): Bound | undefined {
+  if (bound === undefined || "sortKey" in bound) return bound;
   const sortKey = sortKeyFromLiteral(type, bound.value);
   return sortKey.kind === "ok" ? { ...bound, sortKey: sortKey.value } : undefined;
 }

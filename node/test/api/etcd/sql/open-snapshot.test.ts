@@ -7,7 +7,7 @@ import { activePassive, federated, remote } from "../../../federation/replicatio
 
 const caller = { header: () => undefined };
 const open = ({ handler }, { prefixes, revisions = [] }) =>
-  openSnapshot(handler, { prefixes, revisions, caller });
+  openSnapshot(handler, { prefixes: prefixes.map((one) => Buffer.from(one)), revisions, caller });
 
 async function records(snapshot, prefix) {
   const pages = await Array.fromAsync(snapshot.pages(prefix));

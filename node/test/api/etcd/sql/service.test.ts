@@ -3,6 +3,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { LoneCluster } from "../../../../../testnet/test/kit/lone-cluster.ts";
 import { ClusterHandler } from "../../../../src/api/etcd/cluster-handler.ts";
+import { SqlQueries } from "../../../../src/api/etcd/sql/queries.ts";
 import { sqlMethods } from "../../../../src/api/etcd/sql/service.ts";
 
 const limits = { timeoutMs: 50_000, memoryBytesMax: 2 ** 30, resultBytesMax: 2 ** 20 };
@@ -11,17 +12,23 @@ const outside = "192.0.2.1";
 
 describe("the SQL service", () => {
   let backend;
+  const started = [];
   beforeEach(() => void (backend = new LoneCluster()));
-  afterEach(() => backend.stop());
+  afterEach(async () => {
+    backend.stop();
+    await Promise.all(started.splice(0).map((queries) => queries.close()));
+  });
 
   /** The host is only passed to the service; no socket is opened. */
   function service({ host = "127.0.0.1", ...settings }) {
     const sql = { ...limits, access: "local", queriesMax: 1, ...settings };
     const handler = new ClusterHandler({ backend, nowSecond: () => 1 });
-    const [method] = Object.values(sqlMethods(handler, { host, sql }));
+    const queries = new SqlQueries(handler, sql);
+    started.push(queries);
+    const [method] = Object.values(sqlMethods(queries, host));
     return async (query, more = {}) => {
       const caller = { header: () => undefined, signal: new AbortController().signal, ...more };
-      const request = etcd.sqlRequestWire.encode({ query, revisions: [] });
+      const request = etcd.sqlRequestWire.encode({ query, revisions: [], parameters: [] });
       return etcd.sqlResponseWire.decode(await method.answer(request, caller)).rows;
     };
   }

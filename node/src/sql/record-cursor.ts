@@ -7,6 +7,8 @@ const fields = { key: 1, createRevision: 2, modRevision: 3, value: 5 } as const;
 
 export class RecordCursor {
   readonly bytes: Buffer;
+  /** The whole field, which is a page of one record. */
+  readonly record = { start: 0, end: 0 };
   readonly key = { start: 0, end: 0 };
   readonly value = { start: 0, end: 0 };
   createRevision = 0;
@@ -17,13 +19,21 @@ export class RecordCursor {
     this.bytes = Buffer.from(page.buffer, page.byteOffset, page.length);
   }
 
+  /** The key as a Latin-1 string. */
+  get name(): string {
+    return this.bytes.toString("latin1", this.key.start, this.key.end);
+  }
+
   /** False after the last record. */
   next(): boolean {
     while (this.#at < this.bytes.length) {
+      const start = this.#at;
       const tag = this.#varint();
       const number = this.#varint();
       if (tag === recordTag) {
-        this.#record(this.#at + number);
+        this.record.start = start;
+        this.record.end = this.#at + number;
+        this.#record(this.record.end);
         return true;
       }
       if (tag % 8 === lengthDelimited) this.#at += number;
