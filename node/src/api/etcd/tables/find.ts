@@ -1,6 +1,5 @@
 /** Finds a table's records at one revision, through an index where one serves the conditions. */
 import { setImmediate } from "node:timers/promises";
-import { textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { Caller } from "#api/grpc";
 import { RecordFields } from "#cluster/columns";
@@ -35,7 +34,7 @@ export async function* findRecords(
   if (request.revision < 0n) throw invalid("a revision is a positive number");
   const revisions = request.revision === 0n ? [] : [{ shard: "", revision: request.revision }];
   const snapshot = await openSnapshot(handler, {
-    prefixes: [textFromBytes(table.prefix)],
+    prefixes: [table.prefix],
     revisions,
     caller,
   });
