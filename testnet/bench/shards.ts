@@ -66,11 +66,9 @@ async function measure(shards: number): Promise<Cost> {
     for (let index = 0; index < prefixes; index++) {
       if (index % shards === 0) continue;
       const request = {
+        ...etcd.shardRequestWire.empty(),
         prefix: bytesFromText(`/p${index}/`),
         shard: `s${index % shards}`,
-        sampleMs: 0,
-        isDryRun: false,
-        isForced: false,
       };
       await root.call(shardMethods.move, { request, repeatable: true });
     }

@@ -33,7 +33,7 @@ import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
 import { signGroupLimits } from "#failover";
 import { replicaLimits } from "#cluster/replicas";
-import { commitLimits } from "#cluster/shards";
+import { commitLimits, moveLimits } from "#cluster/shards";
 import { linkLimits, shardReadLimits } from "#federation/replication";
 import { bootstrapLimits } from "#bootstrap";
 import { etcdLimits } from "#api/etcd";
@@ -87,6 +87,7 @@ const defaults = {
   "node/cluster, quota": quotaLimits,
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
+  "node/cluster/shards/moves": moveLimits,
   "node/federation/replication": linkLimits,
   "node/federation/replication, reads": shardReadLimits,
   "node/api/etcd": etcdLimits,

@@ -51,10 +51,10 @@ describe("the alert rules and the dashboard", () => {
     const chain = createMetrics({ namespace: "cometbft", chainId: "test-1" });
     const port = await aDataPort();
     const data = await (await fetch(`http://127.0.0.1:${port.port}/metrics`)).text();
-    const { features, replicas } = port.backend.machine;
+    const { features } = port.backend.machine;
     chain.relay(
       replicationMetrics([]) +
-        shardMoveMetrics(replicas.routes.shards) +
+        shardMoveMetrics(port.backend.machine) +
         shardCommitMetrics(0) +
         certificateMetrics({})() +
         backupMetrics(undefined) +

@@ -36,7 +36,11 @@ export const replicationBugs: readonly PlantedBug[] = [
     name: "moves a prefix without a fence",
     mistake: "the old shard goes on serving a prefix that it has released",
     edits: [
-      { file: `${replicas}/promotion.ts`, find: "  replica.isServing = false;\n", replace: "" },
+      {
+        file: `${replicas}/shards.ts`,
+        find: "state.isHandedOver && movingRange",
+        replace: "state.isHandedOver && map.move?.from !== state.self && movingRange",
+      },
     ],
     harness: { kind: "shards", fixed: { members: 1 } },
     fires: ["LINEARIZABILITY"],
@@ -55,6 +59,20 @@ export const replicationBugs: readonly PlantedBug[] = [
         file: `${replicas}/merge-batch.ts`,
         find: "winnerOf(state)?.revisions?.version",
         replace: "undefined",
+      },
+    ],
+    harness: { kind: "replication", fixed: { ...small, faults: ["promote"] } },
+    fires: ["KEY_FIELDS"],
+    seedsMax: 20,
+  },
+  {
+    name: "renumbers the keys that it moves",
+    mistake: "the new shard takes a key's last revision for that of its creation",
+    edits: [
+      {
+        file: "node/src/cluster/shards/moves/moves.ts",
+        find: "Number(fields.createRevision)",
+        replace: "Number(fields.modRevision)",
       },
     ],
     harness: { kind: "shards", fixed: { members: 1 } },

@@ -11,26 +11,36 @@ export function defineShard(group: Command): void {
       ),
     );
   atPlace(group.command("list"))
-    .description("show the shards, their prefixes and their sizes")
+    .description("show the shards, their keys and sizes, and a move's progress")
     .action(run(({ commands, context, own }) => commands.listShards(context, placeIn(own))));
   atPlace(group.command("move <prefix> [shard]"))
-    .description("move a prefix to a shard, while clients go on")
+    .description("move a prefix or a key range to a shard, while clients go on")
     .option("--to <shard>", "the shard, in place of the argument")
+    .option("--end <key>", "move the range from the first argument to before this key")
+    .option("--from-key", "move the range from the first argument on")
     .action(
       run(({ commands, context, args: [prefix = "", shard = ""], own }) =>
         commands.moveShard(context, {
           prefix,
           shard: givenIn(own["to"]) ?? shard,
+          end: givenIn(own["end"]),
+          isFromKey: own["fromKey"] === true,
           ...placeIn(own),
         }),
       ),
     );
   atPlace(group.command("remove <shard>"))
-    .description("take a shard that owns no prefix out of the map")
+    .description("take a shard that owns no keys out of the map")
+    .option("--drain", "first move its keys to the other shards")
     .option("--force", "give up the keys of a shard that is lost and has no backup")
     .action(
       run(({ commands, context, args: [shard = ""], own }) =>
-        commands.removeShard(context, { shard, force: own["force"] === true, ...placeIn(own) }),
+        commands.removeShard(context, {
+          shard,
+          force: own["force"] === true,
+          drain: own["drain"] === true,
+          ...placeIn(own),
+        }),
       ),
     );
   atPlace(group.command("skip <shard>"))
@@ -42,5 +52,10 @@ export function defineShard(group: Command): void {
     );
   atPlace(group.command("balance"))
     .description("propose moves from size and write rate, and make them when confirmed")
-    .action(run(({ commands, context, own }) => commands.balanceShards(context, placeIn(own))));
+    .option("--auto <on|off>", "let the cluster split and move ranges by itself")
+    .action(
+      run(({ commands, context, own }) =>
+        commands.balanceShards(context, { auto: givenIn(own["auto"]), ...placeIn(own) }),
+      ),
+    );
 }

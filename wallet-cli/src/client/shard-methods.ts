@@ -19,6 +19,9 @@ export const shardMethods = {
   add: administered("Add", changeMsMax),
   remove: administered("Remove", changeMsMax),
   skip: administered("Skip", changeMsMax),
+  balance: administered("Balance", changeMsMax),
+  progress: administered("Progress", changeMsMax),
+  drain: administered("Remove", moveMsMax),
   move: administered("Move", moveMsMax),
 };
 

@@ -2,7 +2,7 @@
  * Sends each key's requests to the shard that owns it. Any node forwards, so an old map or an
  * unreachable shard costs a hop and never a wrong answer.
  */
-import { equalBytes } from "@pyralog/chain/base";
+import { compareBytes, equalBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClientError } from "./client-error.ts";
 import type { Method } from "./grpc.ts";
@@ -35,7 +35,8 @@ export class ShardRouter {
     const asked = this.#entry.call(shardMethods.map, { request: {}, repeatable: true });
     const known = await asked.catch(() => undefined);
     this.#known = known ?? this.#known;
-    const owners = new Set(this.#known.map.assignments.map(({ shard }) => shard));
+    const { assignments, ranges } = this.#known.map;
+    const owners = new Set([...assignments, ...ranges].map(({ shard }) => shard));
     const others = this.#known.map.shards.filter(
       ({ id }, index) => id !== this.#known.self && (index === 0 || owners.has(id)),
     );
@@ -59,10 +60,13 @@ export class ShardRouter {
 
   nodeFor(key: Uint8Array): NearestNode {
     if (performance.now() - this.#refreshedMs > refreshMs) void this.refresh();
-    const { shards, assignments } = this.#known.map;
-    const found = assignments.findLast(({ prefix }) =>
-      equalBytes(prefix, key.subarray(0, prefix.length)),
-    );
+    const { shards, assignments, ranges } = this.#known.map;
+    const range = ranges.findLast((one) => compareBytes(one.key, key) <= 0);
+    const isInside = range?.end.length === 0 || (range && compareBytes(key, range.end) < 0);
+    const found =
+      isInside === true
+        ? range
+        : assignments.findLast(({ prefix }) => equalBytes(prefix, key.subarray(0, prefix.length)));
     const owner = found === undefined ? shards[0] : shards.find(({ id }) => id === found.shard);
     const direct = owner && this.#direct.get(owner.endpoints.join());
     return direct?.address === undefined ? this.#entry : direct;

@@ -25,15 +25,22 @@ export const shardWire = message("pyralog.cluster.v1.Shard", {
 });
 export type Shard = MessageValue<typeof shardWire>;
 
+/** A range of keys. `end` is exclusive, and empty for no bound. */
+export const keySpanWire = message("pyralog.cluster.v1.KeySpan", { key: bytes(1), end: bytes(2) });
+export type KeySpan = MessageValue<typeof keySpanWire>;
+
 const shardMoveWire = message("pyralog.cluster.v1.ShardMove", {
   /** The shard map version at which the move began. */
   number: safeUint64(1),
+  /** Empty if the keys are not those of a prefix. */
   prefix: bytes(2),
   /** Ids of shards. */
   from: string(3),
   to: string(4),
   /** Why it is being cancelled, if it is. */
   failure: string(5),
+  /** Absent from a move that began before the map was unified, and that copies no history. */
+  span: optional(6, keySpanWire),
 });
 export type ShardMove = MessageValue<typeof shardMoveWire>;
 
@@ -64,6 +71,10 @@ export const shardMapWire = message("pyralog.cluster.v1.ShardMap", {
   ),
   /** If shards had histories of their own, the first revision that all share; otherwise zero. */
   unifiedAt: safeUint64(15),
+  /** Whether the root moves ranges by itself. */
+  isBalancing: bool(10),
+  /** Ids of shards that are being emptied, and that the balancer gives nothing. */
+  draining: strings(11),
 });
 export type ShardMap = MessageValue<typeof shardMapWire>;
 
@@ -74,7 +85,7 @@ const prefixLoadWire = message("pyralog.cluster.v1.PrefixLoad", {
   bytes: safeUint64(3),
   /** During the sample. */
   writes: safeUint64(4),
-  /** False if it has leases, or overlaps a replicated prefix or another shard's. */
+  /** False if it overlaps a replicated prefix or another shard's. */
   isMovable: bool(5),
 });
 export type PrefixLoad = MessageValue<typeof prefixLoadWire>;
@@ -92,11 +103,44 @@ const partInDoubtWire = message("pyralog.cluster.v1.PartInDoubt", {
 });
 export type PartInDoubt = MessageValue<typeof partInDoubtWire>;
 
+const rangeLoadWire = message("pyralog.cluster.v1.RangeLoad", {
+  span: embedded(1, keySpanWire),
+  keys: safeUint64(2),
+  bytes: safeUint64(3),
+  /** During the sample. */
+  writes: safeUint64(4),
+  /** False for a replicated prefix, and for the keys of storage deals. */
+  isMovable: bool(5),
+});
+export type RangeLoad = MessageValue<typeof rangeLoadWire>;
+
+const plannedMoveWire = message("pyralog.cluster.v1.PlannedMove", {
+  span: embedded(1, keySpanWire),
+  /** Ids of shards. */
+  from: string(2),
+  to: string(3),
+  keys: safeUint64(4),
+  bytes: safeUint64(5),
+  writes: safeUint64(6),
+});
+export type PlannedMove = MessageValue<typeof plannedMoveWire>;
+
+export const moveProgressWire = message("pyralog.cluster.v1.MoveProgress", {
+  /** The keys that the source has; zero before the first batch. */
+  keys: safeUint64(1),
+  copiedKeys: safeUint64(2),
+  /** With their history. */
+  copiedBytes: safeUint64(3),
+});
+export type MoveProgress = MessageValue<typeof moveProgressWire>;
+
 export const shardLoadWire = message("pyralog.cluster.v1.ShardLoad", {
   shard: string(1),
   isReachable: bool(2),
   prefixes: repeated(3, prefixLoadWire),
   inDoubt: repeated(10, partInDoubtWire),
+  /** From `Balance`, in place of `prefixes`: all that the shard owns, in order. */
+  ranges: repeated(4, rangeLoadWire),
 });
 export type ShardLoad = MessageValue<typeof shardLoadWire>;
 
@@ -108,7 +152,7 @@ export const shardJoinRequestWire = message("pyralog.cluster.v1.ShardJoinRequest
   root: string(1),
 });
 
-/** `Add`, `Remove` and `Skip` take a shard, `Move` also a prefix, and `List` only `sampleMs`. */
+/** `Add`, `Remove` and `Skip` take a shard, `Move` also keys; `List` and `Balance` `sampleMs`. */
 export const shardRequestWire = message("pyralog.cluster.v1.ShardRequest", {
   /** A name or an id. */
   shard: string(1),
@@ -119,6 +163,12 @@ export const shardRequestWire = message("pyralog.cluster.v1.ShardRequest", {
   isDryRun: bool(4),
   /** `Remove` gives up the keys of a shard that does not answer. */
   isForced: bool(5),
+  /** For `Move`, in place of `prefix`. */
+  span: optional(6, keySpanWire),
+  /** `Remove` first moves the shard's keys to the others. */
+  drains: bool(7),
+  /** `on` or `off`: `Balance` switches the balancer, and plans nothing. */
+  auto: string(8),
 });
 export type ShardRequest = MessageValue<typeof shardRequestWire>;
 
@@ -127,9 +177,13 @@ export const shardsResponseWire = message("pyralog.cluster.v1.ShardsResponse", {
   map: embedded(2, shardMapWire),
   /** The id of the shard that answers; empty if the cluster is not sharded. */
   self: string(3),
-  /** Only from `List`. */
+  /** From `List` and `Balance`. */
   loads: repeated(4, shardLoadWire),
   /** Ids of the shards that have not answered since a restore; `map` may be old. */
   unheard: strings(5),
+  /** From `List` and `Progress`, if a move is running and its target answers. */
+  progress: optional(6, moveProgressWire),
+  /** From `Balance`, and a dry run of a `Remove` that drains. None of the moves is made. */
+  plan: repeated(7, plannedMoveWire),
 });
 export type ShardsResponse = MessageValue<typeof shardsResponseWire>;

@@ -193,6 +193,7 @@ const refusals = {
     grpcStatus.deadlineExceeded,
     "shard: the transaction is committed, but a shard's response is missing",
   ),
+  SHARD_FULL: refusal(failedPrecondition, "shard: the quota would be exceeded"),
   SHARD_MOVE_FAILED: refusal(failedPrecondition, "shard: the move was cancelled"),
   REPLICA_SPANS_HOMES: refusal(failedPrecondition, "replica: the request spans several homes"),
   REPLICA_NOT_HOME: refusal(failedPrecondition, "replica: this call is not forwarded to the home"),

@@ -295,8 +295,8 @@ export class Versions {
   }
 
   /** All versions from an uncompacted revision on, in order. Writes may go on between steps. */
-  since(revision: number): Generator<Version, undefined> {
-    return versionsSince(this.storage, revision);
+  since(revision: number, sub = 0): Generator<Version, undefined> {
+    return versionsSince(this.storage, { main: revision, sub });
   }
 
   /** Makes earlier revisions unreadable; `clean` removes their versions. */

@@ -1,8 +1,9 @@
 /** Reads and changes which shard a map assigns keys to. Ranges take precedence over prefixes. */
 import { bytesFromLatin1, compareBytes, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
+import { storagePrefix } from "@pyralog/chain/modules";
 import { endless, isInside, type KeyRange } from "#cluster/mvcc";
-import { rangeOfPrefix } from "./replica.ts";
+import { describePrefix, rangeOfPrefix } from "./replica.ts";
 
 export interface AssignedRange extends KeyRange {
   /** An id. */
@@ -14,6 +15,35 @@ export interface Segment {
   readonly from: string;
   readonly prefix: string;
   readonly shard: string;
+}
+
+/** Storage deal keys must stay on the root shard, whose nodes answer audits from local data. */
+export const rootRange: KeyRange = rangeOfPrefix(storagePrefix);
+
+export function rangeFromSpan({ key, end }: etcd.KeySpan): KeyRange {
+  return { from: latin1FromBytes(key), to: end.length === 0 ? endless : latin1FromBytes(end) };
+}
+
+export function spanFromRange({ from, to }: KeyRange): etcd.KeySpan {
+  return { key: bytesFromLatin1(from), end: bytesFromLatin1(to === endless ? "" : to) };
+}
+
+export function rangeOfMove({ span, prefix }: Pick<etcd.ShardMove, "span" | "prefix">): KeyRange {
+  return span === undefined ? rangeOfPrefix(latin1FromBytes(prefix)) : rangeFromSpan(span);
+}
+
+export function isPrefixRange({ from, to }: KeyRange): boolean {
+  return from !== "" && rangeOfPrefix(from).to === to;
+}
+
+/** For messages: the prefix, or `[start, end)`. */
+export function describeRange(range: KeyRange): string {
+  const [from, to] = [range.from, range.to].map((key) => describePrefix({ key }));
+  return isPrefixRange(range) ? `${from}` : `[${from}, ${range.to === endless ? "" : to})`;
+}
+
+export function isOverlapping(one: KeyRange, other: KeyRange): boolean {
+  return one.from < other.to && other.from < one.to;
 }
 
 /** The id of the shard that the map assigns a key to. */
@@ -40,7 +70,7 @@ export function withAssigned(map: etcd.ShardMap, given: AssignedRange): etcd.Sha
     return inner.from < from || inner.to > to;
   });
   const outer = assignedTo({ ...map, assignments, ranges: [] }, from);
-  if (from !== "" && rangeOfPrefix(from).to === to && outer !== shard) {
+  if (isPrefixRange(given) && outer !== shard) {
     assignments.push({ prefix: bytesFromLatin1(from), shard });
     assignments.sort((one, other) => compareBytes(one.prefix, other.prefix));
   }
@@ -57,11 +87,7 @@ export function withAssigned(map: etcd.ShardMap, given: AssignedRange): etcd.Sha
     );
   const ranges = joined(wanted)
     .filter((range) => !isImplied(range))
-    .map((range) => ({
-      key: bytesFromLatin1(range.from),
-      end: bytesFromLatin1(range.to === endless ? "" : range.to),
-      shard: range.shard,
-    }));
+    .map((range) => ({ ...spanFromRange(range), shard: range.shard }));
   return { ...map, assignments, ranges };
 }
 
@@ -82,11 +108,7 @@ export function segmentsOf(map: etcd.ShardMap, override?: AssignedRange): readon
 }
 
 function rangesOf({ ranges }: etcd.ShardMap): readonly AssignedRange[] {
-  return ranges.map(({ key, end, shard }) => ({
-    from: latin1FromBytes(key),
-    to: end.length === 0 ? endless : latin1FromBytes(end),
-    shard,
-  }));
+  return ranges.map((range) => ({ ...rangeFromSpan(range), shard: range.shard }));
 }
 
 /** Joins neighbours of one shard. */

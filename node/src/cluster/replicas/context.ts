@@ -23,6 +23,8 @@ export interface Context extends Host {
   readonly conflicts: ConflictLog;
   readonly sweeps: Sweeps;
   entry: etcd.InternalRaftRequest;
+  /** Called after the shard map has changed. */
+  readonly followMap: () => Work<void> | readonly [];
   /** Notifies the driver. */
   readonly changed: (replica: Replica) => void;
 }

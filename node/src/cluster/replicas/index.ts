@@ -2,7 +2,18 @@
  * The replicated state of shared prefixes: their peers and homes, their keys' CRDT states, and the
  * change log that peers follow. Pure; `federation/replication` talks to the peers.
  */
-export { assignedRanges, assignedTo, withAssigned } from "./assignments.ts";
+export {
+  assignedRanges,
+  assignedTo,
+  describeRange,
+  isOverlapping,
+  isPrefixRange,
+  rangeFromSpan,
+  rangeOfMove,
+  rootRange,
+  spanFromRange,
+  withAssigned,
+} from "./assignments.ts";
 export type { LoggedChange, RangeSummary, ChangeLog } from "./change-log.ts";
 export {
   batchWire,
@@ -43,8 +54,8 @@ export { Replicas, replicasRestoredNote } from "./replicas.ts";
 export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from "./requests.ts";
 export { hasSpareCopy } from "./promotion.ts";
 export { lacksRevisions, recordsRevisions } from "./revisions.ts";
-export type { Route } from "./routes.ts";
-export { describeShard, isReservedForRoot, type Shards } from "./shards.ts";
+export type { Route, Routes } from "./routes.ts";
+export { describeShard, revisionFloorWire, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";
 export { shardStateKey } from "./shard-commands.ts";

@@ -32,8 +32,14 @@ import { forget } from "./rejoin.ts";
 import { createReplica, linkOf, rangeOfPrefix, replicaWire, type Replica } from "./replica.ts";
 import { recordMore } from "./revisions.ts";
 import { Routes } from "./routes.ts";
-import { applyShardCommand, awaitShardsAfterRestore, loadShardState } from "./shard-commands.ts";
+import {
+  applyShardCommand,
+  awaitShardsAfterRestore,
+  loadShardState,
+  saveShardState,
+} from "./shard-commands.ts";
 import { measureShard } from "./shard-load.ts";
+import type { ShardState } from "./shards.ts";
 import { Sweeps } from "./sweeps.ts";
 import { tidy } from "./tidy.ts";
 
@@ -58,6 +64,8 @@ export class Replicas {
   readonly routes: Routes = new Routes();
   /** Called while an entry is applied, with the prefix that it changed. */
   onChange: (prefix: string) => void = () => undefined;
+  /** Called in the entry that has changed the shard map. */
+  followMap: Context["followMap"] = () => [];
   readonly #context: Context;
   #isRestored = false;
   #storedPrefixes: readonly string[] | undefined;
@@ -75,6 +83,7 @@ export class Replicas {
       conflicts: new ConflictLog(host.store),
       sweeps: new Sweeps(host, this.log),
       entry: etcd.internalRaftRequestWire.empty(),
+      followMap: () => this.followMap(),
       changed: ({ key }) => this.onChange(key),
     };
   }
@@ -141,6 +150,11 @@ export class Replicas {
     awaitShardsAfterRestore(this.#context);
     this.#context.store.delete(restoredName);
     this.#isRestored = false;
+  }
+
+  /** Only while an entry is applied. */
+  changeShard(change: Partial<ShardState>): void {
+    saveShardState(this.#context, change);
   }
 
   capture(): Work<void> {

@@ -3,6 +3,7 @@ import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { integerFrom } from "#cluster/crdt";
 import { ClusterError, SortedEntries, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { isOverlapping } from "./assignments.ts";
 import {
   describePrefix,
   isActiveActive,
@@ -136,7 +137,11 @@ export class Routes {
         ? new ClusterError("SHARD_BUSY", "the prefix is moving")
         : undefined;
     }
-    const pieces = this.shards.piecesOf(rangeOfPrefix(latin1FromBytes(prefix)));
+    const [range, { movingRange }] = [rangeOfPrefix(latin1FromBytes(prefix)), this.shards];
+    if (movingRange !== undefined && isOverlapping(range, movingRange)) {
+      return new ClusterError("SHARD_BUSY", "the prefix is moving");
+    }
+    const pieces = this.shards.piecesOf(range);
     const other = pieces.find(({ shard }) => shard.id !== state.self)?.shard;
     return other && new ClusterError("REPLICA_CONFLICT", `the shard ${other.name} has keys of it`);
   }

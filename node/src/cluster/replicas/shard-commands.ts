@@ -1,6 +1,6 @@
 /**
- * Applies a new shard map. A move is a replica in remote mode between two shards, which exists for
- * as long as the map names the move: one entry changes both, so no key ever has two owners.
+ * Applies a new shard map. Moves are in `cluster/shards`, except those from before unification: such
+ * a move is a replica in remote mode between two shards, for as long as the map names it.
  */
 import { emptyBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -12,6 +12,7 @@ import {
   noteKey,
   type KeyRange,
 } from "#cluster/mvcc";
+import { isOverlapping, rangeFromSpan } from "./assignments.ts";
 import { configureWire, type Configure, type ShardCommand } from "./commands.ts";
 import { configure, remove } from "./configure.ts";
 import { eachKey, type Context } from "./context.ts";
@@ -26,6 +27,7 @@ const shardStateName = "shards/state";
 export const shardStateKey: Uint8Array = noteKey(shardStateName);
 /** Only the cluster's own quota limits a move. */
 const quotaBytes = 2 ** 50;
+const noMove = { failure: "", isHandedOver: false, isPaused: false };
 
 /** @yields between batches of keys */
 export function* applyShardCommand(context: Context, command: ShardCommand): Work<Refusal> {
@@ -34,14 +36,15 @@ export function* applyShardCommand(context: Context, command: ShardCommand): Wor
   const { state } = shards;
   if (join !== undefined) return joinRoot(context, { self, root: join });
   if (failed !== undefined && failed.number === state.map.move?.number) {
-    save(context, { failure: failed.reason });
+    saveShardState(context, { failure: failed.reason });
   }
   if (users !== undefined && shards.isSharded && !shards.isRoot) {
     context.users.replace(users.snapshot);
-    save(context, { usersDigest: users.digest });
+    saveShardState(context, { usersDigest: users.digest });
   }
-  if (heard !== "") save(context, { unheard: state.unheard.filter((id) => id !== heard) });
-  if (command.acceptsLoss) save(context, { missing: [] });
+  if (heard !== "")
+    saveShardState(context, { unheard: state.unheard.filter((id) => id !== heard) });
+  if (command.acceptsLoss) saveShardState(context, { missing: [] });
   if (command.takeOver === state.map.move?.number) yield* serveCopy(context);
   return yield* takeMap(context, command);
 }
@@ -64,7 +67,19 @@ function* serveCopy(context: Context): Work<void> {
 export function awaitShardsAfterRestore(context: Context): void {
   const { isSharded, isRoot, state } = context.routes.shards;
   const ids = state.map.shards.map(({ id }) => id);
-  if (isSharded) save(context, { unheard: isRoot ? ids.slice(1) : ids.slice(0, 1) });
+  if (isSharded) saveShardState(context, { unheard: isRoot ? ids.slice(1) : ids.slice(0, 1) });
+  fenceRestoredSource(context);
+}
+
+/** It may have released the range after its backup, and lacks versions that it has sent since. */
+function fenceRestoredSource(context: Context): void {
+  const { state, self } = context.routes.shards;
+  const { move } = state.map;
+  if (move?.span === undefined || move.from !== state.self || state.unheard.length === 0) return;
+  saveShardState(context, {
+    isHandedOver: true,
+    failure: `${self?.name} was restored during the move`,
+  });
 }
 
 /** The shards a restored root still awaits, including those that only the newer map lists. */
@@ -104,7 +119,7 @@ function joinRoot(
     return new ClusterError("SHARD_INVALID", "a new shard must have no keys and no replicas");
   }
   const waiting = { ...etcd.shardMapWire.empty(), shards: [root] };
-  save(context, { ...shardStateWire.empty(), self, map: waiting });
+  saveShardState(context, { ...shardStateWire.empty(), self, map: waiting });
   context.wakeWatches();
   return undefined;
 }
@@ -123,7 +138,8 @@ function* adoptMap(
     yield* endMove(context, moving);
   context.endRevision();
   const ownUntil = ownUntilWith(context, next.map);
-  save(context, { ...next, missing, ownUntil, ...(isNew ? { failure: "" } : {}) });
+  saveShardState(context, { ...next, missing, ownUntil, ...(isNew ? noMove : {}) });
+  fenceRestoredSource(context);
   const { versions } = context.keyspace;
   if (next.map.revisionFloor > versions.revision) versions.skipTo(next.map.revisionFloor);
   // The prefix of a lost shard may come back without a move.
@@ -133,7 +149,8 @@ function* adoptMap(
       shards.piecesOf(range).some(({ shard }) => shard.id === next.self) &&
       !isRemote(context, range),
   );
-  if (isNew && move?.failure === "") yield* beginMove(context, move);
+  if (isNew && move !== undefined) yield* beginMove(context, move);
+  yield* context.followMap();
   context.wakeWatches();
 }
 
@@ -156,11 +173,12 @@ function missingWith(
   const isBehind = state.unheard.length > 0 || shards.get(self) === undefined;
   if (!isBehind || level() < featureLevel.recovery) return state.missing;
   const after = new Shards(() => undefined);
-  after.state = { ...state, map, moving: emptyBytes };
+  after.state = { ...state, ...noMove, map, moving: emptyBytes };
   // Until a move ends, the map assigns its prefix to the source, which may have released it.
   const isSameMove = map.move !== undefined && map.move.number === state.map.move?.number;
   const before = new Shards(() => shards.moving);
-  before.state = isSameMove ? { ...state, moving: emptyBytes } : state;
+  const isHandedOver = state.isHandedOver && state.map.move?.to === self;
+  before.state = { ...state, isHandedOver, moving: isSameMove ? emptyBytes : state.moving };
   const owned = (range: KeyRange): readonly KeyRange[] =>
     after.piecesOf(range).flatMap((piece) => (piece.shard.id === self ? [piece.range] : []));
   const kept = state.missing.flatMap(({ prefix, ...range }) =>
@@ -171,7 +189,9 @@ function missingWith(
     .filter(({ shard }) => shard.id !== self)
     .map(({ range: { from, to } }) => {
       const [old, next] = [before.prefixOf(from), after.prefixOf(from)];
-      return { prefix: old.length > next.length ? old : next, from, to };
+      const prefix = old.length > next.length ? old : next;
+      const isRange = map.ranges.some((one) => isOverlapping(rangeFromSpan(one), { from, to }));
+      return { prefix: isRange ? "" : prefix, from, to };
     });
   return [...kept, ...gained];
 }
@@ -185,7 +205,15 @@ function isCancelledAt({ self, map: { move } }: Pick<ShardState, "self" | "map">
   return move !== undefined && move.failure !== "" && move.from === self;
 }
 
-function* beginMove(context: Context, { prefix, from, to }: etcd.ShardMove): Work<void> {
+function* beginMove(context: Context, move: etcd.ShardMove): Work<void> {
+  if (move.span === undefined) {
+    if (move.failure === "") yield* beginReplica(context, move);
+  } else if (move.to === context.routes.shards.state.self) {
+    yield* context.sweeps.finishOverlapping(rangeFromSpan(move.span));
+  }
+}
+
+function* beginReplica(context: Context, { prefix, from, to }: etcd.ShardMove): Work<void> {
   const { shards } = context.routes;
   const { self: id } = shards.state;
   const [self, home, peer] = [id, from, id === from ? to : from].map((one) => shards.get(one));
@@ -198,7 +226,7 @@ function* beginMove(context: Context, { prefix, from, to }: etcd.ShardMove): Wor
       ? shards.checkReceived([rangeOfPrefix(latin1FromBytes(prefix))])
       : new ClusterError("REPLICA_CONFLICT", "it is replicated; run replica remove first");
   const error = conflict ?? (yield* configureMove(context, command));
-  save(context, error === undefined ? { moving: prefix } : { failure: error.message });
+  saveShardState(context, error === undefined ? { moving: prefix } : { failure: error.message });
 }
 
 /**
@@ -228,10 +256,13 @@ function* endMove(context: Context, replica: Replica): Work<void> {
   if (!isServing) yield* dropCopy(context, replica);
   yield* remove(context, { replica, peers: [], forgets: true });
   const arrived = isServing ? [{ prefix, revision }] : [];
-  save(context, { moving: emptyBytes, floors: isUnmoved ? floors : [...others, ...arrived] });
+  saveShardState(context, {
+    moving: emptyBytes,
+    floors: isUnmoved ? floors : [...others, ...arrived],
+  });
 }
 
-function save(context: Context, change: Partial<ShardState>): void {
+export function saveShardState(context: Context, change: Partial<ShardState>): void {
   const encoded = shardStateWire.encode({ ...context.routes.shards.state, ...change }).slice();
   context.store.set(shardStateName, encoded);
   loadShardState(context);

@@ -1,11 +1,11 @@
-/** Measures the prefixes of this shard, for `shard list` and `shard balance`. */
+/** Measures the prefixes of this shard, for `shard list`. */
 import { bytesFromLatin1, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { endless } from "#cluster/mvcc";
+import { isOverlapping, rootRange } from "./assignments.ts";
 import { eachKey, type Context } from "./context.ts";
 import { replicaLimits } from "./limits.ts";
 import { rangeOfPrefix } from "./replica.ts";
-import { isReservedForRoot } from "./shards.ts";
 
 type Load = { -readonly [Name in keyof etcd.PrefixLoad]: etcd.PrefixLoad[Name] };
 
@@ -17,7 +17,7 @@ export function* measureShard(
   context: Context,
   written: ReadonlyMap<string, number>,
 ): Work<readonly etcd.PrefixLoad[]> {
-  const { routes, keyspace } = context;
+  const { routes } = context;
   const { shards } = routes;
   const loads = new Map<string, Load>();
   const loadOf = (prefix: string): Load => {
@@ -25,7 +25,7 @@ export function* measureShard(
     if (known !== undefined) return known;
     const range = rangeOfPrefix(prefix);
     const isWhole = shards.piecesOf(range).length <= 1 && routes.overlapping(range).length === 0;
-    const isMovable = !isReservedForRoot(prefix) && isWhole;
+    const isMovable = !isOverlapping(range, rootRange) && isWhole;
     const load = { prefix: bytesFromLatin1(prefix), keys: 0, bytes: 0, writes: 0, isMovable };
     loads.set(prefix, load);
     return load;
@@ -48,7 +48,6 @@ export function* measureShard(
       const load = loadAt(key);
       load.keys++;
       load.bytes += bytes;
-      if (keyspace.leases.leaseOf(key) !== 0n) load.isMovable = false;
     },
   });
   for (const [key, writes] of written) loadAt(key).writes += writes;

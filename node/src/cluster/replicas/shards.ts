@@ -1,9 +1,10 @@
 /**
- * This shard's copy of the shard map, and which shard serves a key. While a prefix moves, its two
- * shards go by the placement of the move's replica, which changes before the map does.
+ * This shard's copy of the shard map, and which shard serves a key. A moving range changes its
+ * shard before the map says so: by `isHandedOver`, or by the placement of an older move's replica.
  */
 import { latin1FromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import {
+  bool,
   bytes,
   embedded,
   etcd,
@@ -14,20 +15,27 @@ import {
   strings,
   type MessageValue,
 } from "@pyralog/chain/codec";
-import { storagePrefix } from "@pyralog/chain/modules";
 import { ClusterError, endless, isReadOnly, touchedKeys, type KeyRange } from "#cluster/mvcc";
-import { segmentsOf, type Segment } from "./assignments.ts";
-import { describePrefix, rangeOfPrefix, type Replica } from "./replica.ts";
+import {
+  describeRange,
+  isOverlapping,
+  rangeFromSpan,
+  segmentsOf,
+  type Segment,
+} from "./assignments.ts";
+import { rangeOfPrefix, type Replica } from "./replica.ts";
 import { operationsOf, type Request } from "./requests.ts";
+
+export const revisionFloorWire = message("pyralog.cluster.RevisionFloor", {
+  prefix: bytes(1),
+  revision: safeUint64(2),
+});
 
 export const shardStateWire = message("pyralog.cluster.ShardState", {
   self: string(1),
   map: embedded(2, etcd.shardMapWire),
   /** For each prefix that moved here, the last revision that may be another shard's. */
-  floors: repeated(
-    3,
-    message("pyralog.cluster.RevisionFloor", { prefix: bytes(1), revision: safeUint64(2) }),
-  ),
+  floors: repeated(3, revisionFloorWire),
   /** The prefix of the replica that was made for a move; empty if there is none. */
   moving: bytes(4),
   /** Why this shard cannot perform its part of the move. */
@@ -43,6 +51,10 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
   ),
   /** Revisions below this one were issued before unification, and mean nothing on other shards. */
   ownUntil: safeUint64(9),
+  /** The moving range is the target's: the source has released it, or the target serves it. */
+  isHandedOver: bool(20),
+  /** The source refuses writes to the moving range for a moment. */
+  isPaused: bool(21),
 });
 export type ShardState = MessageValue<typeof shardStateWire>;
 
@@ -87,7 +99,22 @@ export class Shards {
     this.#state = state;
     this.#byId = new Map(map.shards.map((shard) => [shard.id, shard]));
     const range = moving.length > 0 ? rangeOfPrefix(latin1FromBytes(moving)) : undefined;
-    this.#segments = segmentsOf(map, range && { ...range, shard: inMotion });
+    const { movingRange } = this;
+    const handedOver = state.isHandedOver && movingRange !== undefined;
+    const override = handedOver
+      ? { ...movingRange, shard: map.move?.to ?? "" }
+      : range && { ...range, shard: inMotion };
+    this.#segments = segmentsOf(map, override);
+  }
+
+  get isHandedOver(): boolean {
+    return this.#state.isHandedOver;
+  }
+
+  /** The keys of the map's move, unless it began before the map was unified. */
+  get movingRange(): KeyRange | undefined {
+    const span = this.#state.map.move?.span;
+    return span && rangeFromSpan(span);
   }
 
   get isSharded(): boolean {
@@ -184,8 +211,9 @@ export class Shards {
       const found = missing.find((one) => one.from < to && from < one.to);
       if (found === undefined) continue;
       const name = this.get(self)?.name;
+      const keys = describeRange(found.prefix === "" ? found : rangeOfPrefix(found.prefix));
       const detail =
-        `${name} is back at a point before ${describePrefix({ key: found.prefix })} moved to it; ` +
+        `${name} is back at a point before ${keys} moved to it; ` +
         `restore it to a later point, or run shard skip ${name} to give up those keys`;
       return new ClusterError("SHARD_KEYS_MISSING", detail);
     }
@@ -209,8 +237,17 @@ export class Shards {
     return new ClusterError("SHARD_NOT_ROOT", `send this request to ${describeShard(root)}`);
   }
 
+  checkPaused(ranges: Iterable<KeyRange>): ClusterError | undefined {
+    const paused = this.#state.isPaused ? this.movingRange : undefined;
+    const isMet = paused !== undefined && [...ranges].some((one) => isOverlapping(one, paused));
+    return isMet ? new ClusterError("REPLICA_MOVING") : undefined;
+  }
+
   /** After a restore the map may be old, so a write could go to keys that have moved away. */
-  checkWrite({ put, deleteRange, bulkBatch, txn }: Request): ClusterError | undefined {
+  checkWrite(request: Request): ClusterError | undefined {
+    const { put, deleteRange, bulkBatch, txn } = request;
+    const paused = this.#state.isPaused ? this.checkPaused(touchedKeys(request)) : undefined;
+    if (paused !== undefined) return paused;
     if (this.#state.unheard.length === 0) return undefined;
     const isWrite =
       (put ?? deleteRange ?? bulkBatch) !== undefined || (txn !== undefined && !isReadOnly(txn));
@@ -250,11 +287,6 @@ export class Shards {
     }
     return low;
   }
-}
-
-/** Storage deal keys must stay on the root shard, whose nodes answer audits from local data. */
-export function isReservedForRoot(prefix: string): boolean {
-  return storagePrefix.startsWith(prefix) || prefix.startsWith(storagePrefix);
 }
 
 export function describeShard(shard: Pick<etcd.Shard, "name" | "endpoints"> | undefined): string {

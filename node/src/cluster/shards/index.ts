@@ -32,6 +32,15 @@ export {
   type TableEntry,
 } from "./backup/merged-table.ts";
 export { joinRanges, pieceRequest } from "./join-ranges.ts";
+export { moveLimits } from "./moves/limits.ts";
+export {
+  cursorWire,
+  moveCommandWire,
+  versionBatchWire,
+  type MoveCommand,
+  type VersionBatch,
+} from "./moves/messages.ts";
+export type { Moves } from "./moves/moves.ts";
 export { reservationEnded, type Reservations } from "./reservations.ts";
 export { ShardMachine } from "./shard-machine.ts";
 export type { ShardTopic } from "./shard-part.ts";

@@ -3,12 +3,14 @@ import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type Answer, type Watches } from "#cluster/mvcc";
 import { Commits } from "./commit/commits.ts";
+import { Moves } from "./moves/moves.ts";
 import { reservationEnded, Reservations } from "./reservations.ts";
 import type { ShardHost, ShardPart } from "./shard-part.ts";
 
 export class ShardMachine {
   readonly reservations: Reservations;
   readonly commits: Commits;
+  readonly moves: Moves;
   readonly #host: ShardHost;
   readonly #watches: () => Watches;
   readonly #parts = new Map<string, ShardPart>();
@@ -24,6 +26,8 @@ export class ShardMachine {
     this.#host = host;
     this.commits = new Commits(host);
     this.#parts.set("commit", this.commits);
+    this.moves = new Moves(host);
+    this.#parts.set("moves", this.moves);
   }
 
   /** Makes the machine's watches wait at this machine's reservations. */

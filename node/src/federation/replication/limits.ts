@@ -45,6 +45,8 @@ export const linkLimits = Object.freeze({
   snapshotIdleMsMax: 120_000,
   /** `shard balance` counts writes for at most this long. */
   sampleMsMax: 20_000,
+  /** A shard has this long to count its keys. */
+  measureMsMax: 50_000,
   /** For repairs: subranges per differing range, and the size at which a range is sent whole. */
   rangeParts: 16,
   leafKeysMax: 4,

@@ -1,7 +1,8 @@
 /** Replication and shard moves in Prometheus' text format. Any member has them, from its state. */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { describePrefix, type Shards } from "#cluster/replicas";
+import type { KeyValueMachine } from "#cluster/machine";
+import { describePrefix, describeRange, rangeOfMove } from "#cluster/replicas";
 
 const connected = new Set(["copying", "streaming", "connected", "delayed"]);
 
@@ -57,15 +58,17 @@ export function replicationMetrics(statuses: readonly etcd.ReplicaStatus[]): str
 }
 
 /** Every shard reports a move in progress, and the one that receives the keys its progress. */
-export function shardMoveMetrics(shards: Pick<Shards, "get" | "moving" | "state">): string {
+export function shardMoveMetrics(machine: Pick<KeyValueMachine, "replicas" | "shards">): string {
+  const { shards } = machine.replicas.routes;
   const { map, self } = shards.state;
   const nameOf = (id: string): string => describePrefix({ key: shards.get(id)?.name ?? id });
-  const moves = (map.move === undefined ? [] : [map.move]).map(({ number, prefix, from, to }) => {
-    const key = describePrefix({ key: latin1FromBytes(prefix) });
+  const moves = (map.move === undefined ? [] : [map.move]).map((move) => {
+    const { number, from, to } = move;
+    const key = describeRange(rangeOfMove(move));
     const labels = `{move="${number}",prefix="${key}",from="${nameOf(from)}",to="${nameOf(to)}"}`;
     return { labels, isTarget: to === self };
   });
-  const copied = shards.moving?.bytes ?? 0;
+  const copied = machine.shards.moves.transfer?.bytes ?? shards.moving?.bytes ?? 0;
   return (
     family("pyralog_shard_move", {
       help: "1 while a prefix moves between shards.",

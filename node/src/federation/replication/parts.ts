@@ -135,11 +135,11 @@ export class Parts {
   }
 
   /** For an operator's request: tries again for a while after a refusal with one of the codes. */
-  async retried<Value>(codes: readonly string[], attempt: () => Promise<Value>): Promise<Value> {
+  async retried<Value>(codes: readonly string[], once: () => Promise<Value>): Promise<Value> {
     const endMs = this.monotonicMs + linkLimits.adminMsMax;
     for (;;) {
       try {
-        return await attempt();
+        return await once();
       } catch (error) {
         if (!hasCode(error, codes) || this.monotonicMs >= endMs) throw error;
       }
@@ -162,6 +162,14 @@ export class Parts {
 
 export function isExpected(error: unknown): error is ChainError {
   return [LinkError, ClusterError, CodecError].some((kind) => error instanceof kind);
+}
+
+/** Resolves with undefined after a refusal or a link failure. */
+export function attempt<Value>(work: Promise<Value>): Promise<Value | undefined> {
+  return work.catch((error: unknown) => {
+    if (!isExpected(error)) throw error;
+    return undefined;
+  });
 }
 
 /** Converts a peer's refusal to a local error. */

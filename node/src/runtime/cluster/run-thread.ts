@@ -136,7 +136,7 @@ function relayMetrics(
   const text =
     replicationMetrics(parts.replicator.admin.list(emptyBytes)) +
     backupMetrics(parts.shipper?.status) +
-    shardMoveMetrics(parts.member.machine.replicas.routes.shards) +
+    shardMoveMetrics(parts.member.machine) +
     shardCommitMetrics(parts.replicator.sharding.transactions.recovery.inDoubt.length) +
     parts.certificates() +
     featureMetrics(parts.member.machine.features);

@@ -36,15 +36,15 @@ async function fillMany(site) {
   }
 }
 
-/** A second member of the site, which restarts from its table amid a takeover or a sweep. */
+/** A second member of the site, which restarts from its table amid a copy or a purge. */
 function restartingBeside({ backend }) {
   const member = new Cluster({ cacheBytes: 2 ** 20 });
   member.tell(raiseLevelRequest(backend.machine.features.level));
   const propose = backend.propose.bind(backend);
   backend.propose = (request) => {
     member.tell(request);
-    const { replicas } = member.machine;
-    if (replicas.isSweeping || replicas.routes.all.some(({ takeover }) => takeover)) {
+    const { moves } = member.machine.shards;
+    if (request.shardEntry !== undefined && (moves.isPurging || moves.isReceiving)) {
       member.save();
       member.restart();
     }
@@ -90,7 +90,7 @@ function save({ handler }, header) {
 }
 
 function metricsOf(site) {
-  return shardMoveMetrics(site.backend.machine.replicas.routes.shards);
+  return shardMoveMetrics(site.backend.machine);
 }
 
 async function addShard(root, site) {
@@ -125,14 +125,11 @@ describe("a key's version and the order of its revisions", () => {
         await administer(c0, ["move", shard]);
         assert.deepEqual(await orderAt(c0), before);
       }
-      const [kept, left] = [c0.backend.machine, c1.backend.machine];
-      await until(() =>
-        [kept, left].every(({ replicas }) => replicas.isEmpty && !replicas.isSweeping),
-      );
+      const left = c1.backend.machine;
+      await until(() => !left.shards.moves.isPurging);
       assert.equal(left.first({ ...etcd.rangeRequestWire.empty(), ...whole }), undefined);
-      assert.deepEqual([kept.replicas.log.liveBytes, left.replicas.log.liveBytes], [0, 0]);
+      assert.equal(left.sizeInUseBytes, 0);
       assert.deepEqual(finish(member.machine.hashKv(0n)), finish(left.hashKv(0n)));
-      assert.equal(member.machine.replicas.log.position, left.replicas.log.position);
     }),
   );
 
@@ -260,26 +257,6 @@ describe("a move between shards", () => {
       network.heal();
       await moved;
       await until(() => [c0, c1].every((site) => !/^pyralog/m.test(metricsOf(site))));
-    }),
-  );
-
-  it(
-    "waits for a source that takes minutes to prepare its keys",
-    federated(async ({ c0, c1, sleep, world }) => {
-      for (let at = 0; at < 5000; at += 100) {
-        await c0.txn({ success: puts(...Array.from({ length: 100 }, (_, n) => `${at + n}=v`)) });
-      }
-      await addShard(c0, c1);
-      const propose = c0.backend.propose.bind(c0.backend);
-      c0.backend.propose = async (request) => {
-        const isTracking = c0.backend.machine.replicas.routes.all[0]?.trackingFrom.length > 0;
-        if (isTracking && request.replicaCommand.at(-3) === 0x90) await sleep(100_000);
-        return propose(request);
-      };
-      const startMs = world.nowMs;
-      await administer(c0, ["move", "c1"]);
-      assert.ok(world.nowMs - startMs > 200_000);
-      assert.equal((await c1.range({ ...whole, countOnly: true })).count, 5000n);
     }),
   );
 

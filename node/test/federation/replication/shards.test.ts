@@ -1,14 +1,14 @@
 import assert from "node:assert/strict";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { replicasRestoredNote, shardCommandWire } from "#cluster/replicas";
+import { rangeOfPrefix, replicasRestoredNote, shardCommandWire } from "#cluster/replicas";
 import { federated, keyOf, prefix, putOf, puts } from "./a-federation.ts";
 
 function ask(site, [action, shard = "", moved = "", isDryRun = false, isForced = false]) {
   return site.replicator.sharding.administer(action, {
+    ...etcd.shardRequestWire.empty(),
     shard,
     prefix: bytesFromText(moved),
-    sampleMs: 0,
     isDryRun,
     isForced,
   });
@@ -41,7 +41,9 @@ function adopt(site, change) {
   return site.command({ shard: { ...shardCommandWire.empty(), self, map, isCopy: true } });
 }
 
-const movingAt = ({ backend }) => backend.machine.replicas.routes.shards.moving;
+const transferAt = ({ backend }) => backend.machine.shards.moves.transfer;
+const isServedBy = ({ backend }) =>
+  backend.machine.replicas.routes.shards.owns(rangeOfPrefix("/p/"));
 
 describe("shards", () => {
   it(
@@ -81,45 +83,16 @@ describe("shards", () => {
   );
 
   it(
-    "answer revisions from before a move with compacted",
-    sharded(async ({ sites, until }) => {
-      for (const site of sites) {
-        await assert.rejects(site.range({ key: keyOf("a"), revision: 2n }), {
-          code: "REVISION_COMPACTED",
-        });
-        const heard = site.watch({ startRevision: 2n });
-        await until(() => heard.some(({ compactRevision }) => compactRevision > 0n));
-      }
-    }),
-  );
-
-  it(
     "split a prefix, join it again, and remove only an empty shard",
     sharded(async ({ c0, c2 }) => {
       await c0.put("hot/x=2");
       await ask(c0, ["move", "c2", "/p/hot/"]);
       assert.deepEqual(await c0.records(), ["a=1", "hot/x=2"]);
-      await assert.rejects(ask(c0, ["move", "c0", "/p/"]), { code: "SHARD_INVALID" });
       await assert.rejects(ask(c0, ["remove", "c2"]), /still owns \/p\/hot\//);
       await ask(c0, ["move", "c1", "/p/hot/"]);
       await ask(c0, ["remove", "c2"]);
       assert.deepEqual(await c0.records(), ["a=1", "hot/x=2"]);
       await assert.rejects(c2.put("a=3"), { code: "SHARD_UNLISTED" });
-    }),
-  );
-
-  it(
-    "cancel the move of a leased key, and make it later",
-    sharded(async ({ c0, c1 }) => {
-      await c1.backend.propose({ leaseGrant: { id: 7n, ttl: 600n } });
-      await c1.putWith({ ...putOf("b=2"), lease: 7n });
-      await assert.rejects(ask(c0, ["move", "c2", "/p/"]), {
-        code: "SHARD_MOVE_FAILED",
-        message: /leases/,
-      });
-      await c0.delete("b");
-      await ask(c0, ["move", "c2", "/p/"]);
-      assert.deepEqual(await c1.records(), ["a=1"]);
     }),
   );
 
@@ -210,16 +183,16 @@ describe("shards", () => {
   );
 
   for (const [lost, survivor, when, kept] of [
-    ["c2", "c1", "before the handover", (source) => source?.isServing === true],
-    ["c2", "c1", "after the handover", (source) => source?.isServing === false],
-    ["c1", "c2", "after the copy", (_, target) => target?.links[0]?.cursor > 0],
+    ["c2", "c1", "before the handover", ({ c1 }) => transferAt(c1) !== undefined],
+    ["c2", "c1", "after the handover", ({ c1 }) => !isServedBy(c1)],
+    ["c1", "c2", "after the copy", ({ c2 }) => transferAt(c2)?.bytes > 0],
   ] as const) {
     it(
       `keep a moving prefix on ${survivor} when ${lost} is lost ${when}`,
       sharded(async (federation) => {
-        const { c0, c1, c2, isolate, sleep } = federation;
+        const { c0, isolate, sleep } = federation;
         const moving = ask(c0, ["move", "c2", "/p/"]).catch((error) => error);
-        while (!kept(movingAt(c1), movingAt(c2))) await sleep(1);
+        while (!kept(federation)) await sleep(1);
         isolate(federation[lost]);
         federation[lost].stop();
         // Long enough for the move to fail, which must drop no copy.
@@ -227,7 +200,7 @@ describe("shards", () => {
         await assert.rejects(ask(c0, ["remove", lost]), /is moving; .* --force/);
         await assert.rejects(ask(c0, ["skip", lost]), /--force/);
         await ask(c0, ["remove", lost, "", true, true]);
-        assert.equal(movingAt(federation[survivor]).isServing, when === "before the handover");
+        assert.equal(isServedBy(federation[survivor]), when === "before the handover");
         const { map } = await ask(c0, ["remove", lost, "", false, true]);
         assert.deepEqual(map.assignments, [{ prefix, shard: `id-${survivor}` }]);
         await moving;
@@ -243,7 +216,7 @@ describe("shards", () => {
     sharded(async ({ c0, c1, c2, isolate, sleep }) => {
       const force = (name) => ask(c0, ["remove", name, "", false, true]);
       const failed = assert.rejects(ask(c0, ["move", "c2", "/p/"]), /given up/);
-      while (movingAt(c2) === undefined) await sleep(1);
+      while (transferAt(c2) === undefined) await sleep(1);
       isolate(c0);
       for (const site of [c1, c2]) site.stop();
       await assert.rejects(force("c2"), /start it, or, if it is lost too, run shard skip c1/);

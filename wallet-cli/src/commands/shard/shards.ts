@@ -1,26 +1,18 @@
 /** The commands of `pyralog shard`. Any shard passes them to the root. */
-import { etcd } from "@pyralog/chain/codec";
+import type { etcd } from "@pyralog/chain/codec";
 import { ClientError, enrolShard, shardMethods, type DataNode } from "#client";
 import { plain, tableFromRows } from "#render";
+import { usage } from "../command-error.ts";
 import type { Context } from "../context.ts";
 import { accessOf, isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
-import { shown } from "../data/records.ts";
-import { rootRole } from "../data/remedies.ts";
 import { localEndpoints } from "../local-network.ts";
-import { prefixFrom } from "../replica/request.ts";
+import { describeMove, moveJson, nameIn, rangeText, shardsJson } from "./describe-map.ts";
 import { partsInDoubt, textFromPart } from "./in-doubt.ts";
-import { planBalance, sum } from "./plan-balance.ts";
-
-type Named = DataPlace & { readonly shard: string };
-
-const blank = etcd.shardRequestWire.empty();
-const [sampleMs, progressEveryMs] = [2_000, 5_000];
-
-const administer: typeof onNode = (context, options) =>
-  onNode(context, { ...options, needs: rootRole });
+import { drainShard } from "./moves.ts";
+import { administer, answer, blank, blankIn, type Named } from "./requests.ts";
 
 export async function listShards(context: Context, place: DataPlace): Promise<void> {
-  const { map, loads, unheard } = await administer(context, {
+  const { map, loads, unheard, progress } = await administer(context, {
     place,
     work: (node) => node.call(shardMethods.list, blank),
   });
@@ -28,29 +20,36 @@ export async function listShards(context: Context, place: DataPlace): Promise<vo
     const { isReachable = false, prefixes = [] } =
       loads.find((one) => one.shard === shard.id) ?? {};
     const total = (name: "keys" | "bytes") =>
-      isReachable ? sum(prefixes.map((one) => one[name])) : null;
+      isReachable ? prefixes.reduce((sum, one) => sum + one[name], 0) : null;
     return { ...shard, reachable: isReachable, keys: total("keys"), bytes: total("bytes") };
   });
-  const rows = shards.map(({ name, root, prefixes, keys, bytes, endpoints }) =>
+  const rows = shards.map(({ name, root, prefixes, ranges, keys, bytes, endpoints }) =>
     [
       name,
-      [...prefixes, ...(root ? ["(root: all other keys)"] : [])].join(" "),
+      [
+        ...prefixes,
+        ...ranges.map((range) => rangeText(range)),
+        ...(root ? ["(root: all other keys)"] : []),
+      ].join(" "),
       String(keys ?? "unreachable"),
       String(bytes ?? "-"),
       endpoints.join(","),
     ].map((cell) => plain(cell)),
   );
-  const move = map.move === undefined ? null : moveJson(map, map.move);
+  const move =
+    map.move === undefined ? null : { ...moveJson(map, map.move), progress: progress ?? null };
   const waitingFor = unheard.map((id) => nameIn(map, id));
   const waiting = `The restored root waits for ${waitingFor.join(", ")}: this map may be old.`;
   const inDoubt = partsInDoubt(loads, (id) => nameIn(map, id));
   context.output.answer({
-    json: { version: map.version, shards, move, waitingFor, inDoubt },
+    json: { version: map.version, shards, move, waitingFor, inDoubt, autoBalance: map.isBalancing },
     text: [
       tableFromRows(["shard", "prefixes", "keys", "bytes", "endpoints"], rows),
-      ...(move === null
-        ? []
-        : [plain(`${move.prefix} is moving from ${move.from} to ${move.to}.`)]),
+      ...(map.move === undefined ? [] : [plain(describeMove(map, { ...map.move, progress }))]),
+      ...(map.isBalancing ? ["The balancer is on."] : []),
+      ...(map.isBalancing && map.failure !== ""
+        ? [plain(`The last move failed: ${map.failure}`)]
+        : []),
       ...(waitingFor.length === 0 ? [] : [plain(waiting)]),
       ...inDoubt.map(textFromPart),
     ].join("\n"),
@@ -81,7 +80,9 @@ export async function addShard(context: Context, asked: Named): Promise<void> {
   const { map } = await administer(context, { place, work });
   answer(context, {
     map,
-    text: "Added. Give it keys with `pyralog shard move` or `shard balance`.",
+    text: map.isBalancing
+      ? "Added. The balancer will give it keys."
+      : "Added. Give it keys with `pyralog shard move` or `shard balance`.",
   });
 }
 
@@ -93,8 +94,14 @@ function isAbsent(error: unknown, endpoint: string): boolean {
 
 export async function removeShard(
   context: Context,
-  asked: Named & { readonly force?: boolean },
+  asked: Named & { readonly force?: boolean; readonly drain?: boolean },
 ): Promise<void> {
+  if (asked.force === true && asked.drain === true) {
+    throw usage(
+      "--drain moves a running shard's keys, and --force gives up a lost one's; give one",
+    );
+  }
+  if (asked.drain === true) return drainShard(context, asked);
   if (asked.force === true) return removeLostShard(context, asked);
   const { shard } = asked;
   const work = (node: DataNode) => node.call(shardMethods.remove, { ...blankIn(context), shard });
@@ -114,7 +121,7 @@ async function removeLostShard(context: Context, asked: Named): Promise<void> {
   const moving =
     move === undefined
       ? ""
-      : "The other shard of the move keeps what it has of the moving prefix" +
+      : "The other shard of the move keeps what it has of the moving keys" +
         (move.from === lost ? ", which may be incomplete. " : ". ");
   if (isDryRun(context, `remove the shard ${shard} and give up its keys`)) return;
   await context.prompter.confirm(
@@ -151,87 +158,4 @@ export async function skipShard(context: Context, asked: Named): Promise<void> {
   );
   const { map } = await skip({ ...blank, shard });
   answer(context, { map, text: `The root no longer waits for ${shard}. Do not start it again.` });
-}
-
-function blankIn({ options }: Context): etcd.ShardRequest {
-  return { ...blank, isDryRun: options.dryRun === true };
-}
-
-export async function moveShard(
-  context: Context,
-  asked: Named & { readonly prefix: string },
-): Promise<void> {
-  const { shard } = asked;
-  const prefix = prefixFrom(asked.prefix);
-  const work = (node: DataNode) => moveWithProgress(context, { node, prefix, shard });
-  const { map } = await administer(context, { place: asked, work });
-  if (isDryRun(context, `move ${asked.prefix} to ${shard}`)) return;
-  answer(context, { map, text: `${asked.prefix} is on ${shard}.` });
-}
-
-export async function balanceShards(context: Context, place: DataPlace): Promise<void> {
-  const signed = { ...place, password: (await accessOf(context, place)).user?.password };
-  const { map, loads } = await administer(context, {
-    place: signed,
-    work: (node) => node.call(shardMethods.list, { ...blank, sampleMs }),
-  });
-  for (const { shard } of loads.filter(({ isReachable }) => !isReachable)) {
-    context.output.say(plain(`${nameIn(map, shard)} is unreachable, and is left out.`));
-  }
-  const planned = planBalance(loads);
-  const moves = planned.map(({ load, ...shards }) => ({
-    ...moveJson(map, { prefix: load.prefix, ...shards }),
-    bytes: load.bytes,
-    writesPerSecond: (1000 * load.writes) / sampleMs,
-  }));
-  const rows = moves.map((move) => Object.values(move).map((cell) => plain(String(cell))));
-  const table = tableFromRows(["prefix", "from", "to", "bytes", "writes/s"], rows);
-  if (moves.length === 0 || context.options.dryRun === true) {
-    const text = moves.length === 0 ? "No move would improve the balance." : table;
-    return context.output.answer({ json: { moves, applied: false }, text });
-  }
-  context.output.say(table);
-  await context.prompter.confirm("Make these moves? Watches on the prefixes will end.");
-  const work = async (node: DataNode): Promise<void> => {
-    for (const { load, to: shard } of planned) {
-      await moveWithProgress(context, { node, prefix: load.prefix, shard });
-    }
-  };
-  await administer(context, { place: signed, work });
-  context.output.answer({ json: { moves, applied: true }, text: `Moves made: ${moves.length}.` });
-}
-
-function moveWithProgress(
-  context: Context,
-  { node, ...move }: Pick<etcd.ShardRequest, "prefix" | "shard"> & { readonly node: DataNode },
-): Promise<etcd.ShardsResponse> {
-  const text = plain(`Moving ${shown(move.prefix)}; the move goes on if you interrupt this.`);
-  const timer = setInterval(() => context.output.say(text), progressEveryMs);
-  return node
-    .call(shardMethods.move, { ...blankIn(context), ...move })
-    .finally(() => clearInterval(timer));
-}
-
-function answer(context: Context, { map, text }: { map: etcd.ShardMap; text: string }): void {
-  context.output.answer({
-    json: { version: map.version, shards: shardsJson(map) },
-    text: plain(text),
-  });
-}
-
-function shardsJson({ shards, assignments }: etcd.ShardMap) {
-  return shards.map(({ id, name, endpoints }, index) => {
-    const prefixes = assignments
-      .filter(({ shard }) => shard === id)
-      .map((one) => shown(one.prefix));
-    return { name, id, root: index === 0, prefixes, endpoints };
-  });
-}
-
-function moveJson(map: etcd.ShardMap, move: Pick<etcd.ShardMove, "prefix" | "from" | "to">) {
-  return { prefix: shown(move.prefix), from: nameIn(map, move.from), to: nameIn(map, move.to) };
-}
-
-function nameIn({ shards }: etcd.ShardMap, id: string): string {
-  return shards.find((shard) => shard.id === id)?.name ?? id;
 }

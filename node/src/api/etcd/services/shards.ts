@@ -26,7 +26,13 @@ export function shardMethods(handler: ClusterHandler): Methods {
       (_request, caller) => {
         handler.assertKnown(caller);
         const { map, self, unheard } = handler.backend.machine.replicas.routes.shards.state;
-        return Promise.resolve({ header: handler.header(), map, self, loads: [], unheard });
+        return Promise.resolve({
+          ...response.empty(),
+          header: handler.header(),
+          map,
+          self,
+          unheard,
+        });
       },
     ),
     "/pyralog.cluster.v1.Shards/Join": unary(
@@ -42,5 +48,7 @@ export function shardMethods(handler: ClusterHandler): Methods {
     "/pyralog.cluster.v1.Shards/Move": administered("move"),
     "/pyralog.cluster.v1.Shards/Remove": administered("remove"),
     "/pyralog.cluster.v1.Shards/Skip": administered("skip"),
+    "/pyralog.cluster.v1.Shards/Balance": administered("balance"),
+    "/pyralog.cluster.v1.Shards/Progress": administered("progress"),
   };
 }

@@ -9,9 +9,9 @@ import type { VersionStorage } from "../version-storage.ts";
 type Versions = Generator<Version, undefined>;
 
 /** The revision must not be compacted. */
-export function versionsSince(storage: VersionStorage, revision: number): Versions {
-  const timely = timelySince(storage, revision);
-  return storage.late.isEmpty ? timely : merged(timely, lateSince(storage, revision));
+export function versionsSince(storage: VersionStorage, from: Place): Versions {
+  const timely = timelySince(storage, from);
+  return storage.late.isEmpty ? timely : merged(timely, lateSince(storage, from));
 }
 
 /** @yields the late versions that arrived with that revision, which is still open */
@@ -24,8 +24,8 @@ export function* lateArrivals({ blocks, index }: VersionStorage, revision: numbe
   }
 }
 
-function* timelySince({ blocks, index }: VersionStorage, revision: number): Versions {
-  let next: Place = { main: revision, sub: 0 };
+function* timelySince({ blocks, index }: VersionStorage, from: Place): Versions {
+  let next = from;
   for (let block = blocks.blockAt(next); block !== undefined;) {
     const { changes } = index.keys;
     const record = new StoredRecord(block.bytes, offsetFrom(block.bytes, next));
@@ -39,8 +39,8 @@ function* timelySince({ blocks, index }: VersionStorage, revision: number): Vers
   }
 }
 
-function* lateSince({ late, blocks, index }: VersionStorage, revision: number): Versions {
-  for (let row = late.after({ main: revision, sub: -1 }); row; row = late.after(row)) {
+function* lateSince({ late, blocks, index }: VersionStorage, from: Place): Versions {
+  for (let row = late.after({ main: from.main, sub: from.sub - 1 }); row; row = late.after(row)) {
     yield new KeyHistory(index.keys, { key: blocks.keyOf(row) }).versionOf(row);
   }
 }

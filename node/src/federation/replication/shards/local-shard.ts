@@ -1,24 +1,28 @@
-/** Every shard applies the root's map and users, reports, and pulls in moved prefixes. */
+/** Every shard applies the root's map and users, reports, and ends an older move. */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "#cluster/mvcc";
 import { shardCommandWire, type ShardCommand, type Shards } from "#cluster/replicas";
+import { moveCommandWire } from "#cluster/shards";
 import type { Administration } from "../administration.ts";
 import { checkMovable } from "../handshake.ts";
 import { linkLimits } from "../limits.ts";
 import { hasCode, isExpected, type Parts } from "../parts.ts";
 import { copyTables } from "./copy-tables.ts";
-import type { Report, Sync } from "./messages.ts";
+import type { Measure, Report, Sync } from "./messages.ts";
+import type { ShardLinks } from "./shard-links.ts";
 
 const sampleBatchBytes = 256 * 1024;
 
 export class LocalShard {
   readonly #parts: Parts;
+  readonly #links: ShardLinks;
   readonly #admin: Administration;
   #isPulling = false;
 
-  constructor(parts: Parts, admin: Administration) {
-    this.#parts = parts;
+  constructor(links: ShardLinks, admin: Administration) {
+    this.#parts = links.parts;
+    this.#links = links;
     this.#admin = admin;
   }
 
@@ -51,7 +55,13 @@ export class LocalShard {
     await this.#takeOver(takeOver);
     if (acceptsLoss && before.missing.length > 0) await this.command({ acceptsLoss });
     if (this.shards.isUnified) await this.#parts.clock.advance(revisionFloor);
+    return this.#report(version);
+  }
+
+  #report(version: number): Report {
     const { moving, state } = this.shards;
+    const { transfer, progress } = this.#parts.member.machine.shards.moves;
+    const isServing = transfer?.isSource === true ? !state.isHandedOver : state.isHandedOver;
     return {
       revision: this.#parts.member.machine.revision,
       version: state.map.version,
@@ -60,7 +70,9 @@ export class LocalShard {
       endpoints: this.endpoints,
       move: state.map.move?.number ?? 0,
       hasReplica: moving !== undefined,
-      isServing: moving?.isServing === true,
+      isServing: transfer === undefined ? moving?.isServing === true : isServing,
+      isCancelled: (state.map.move?.failure ?? "") !== "",
+      progress,
       failure: state.failure,
       level: this.#parts.level,
       isMissingKeys: state.missing.length > 0,
@@ -70,7 +82,12 @@ export class LocalShard {
 
   async #takeOver(number: number): Promise<void> {
     const { moving, state } = this.shards;
-    if (state.map.move?.number !== number || moving?.isServing !== false) return;
+    if (state.map.move?.number !== number) return;
+    if (state.map.move.span !== undefined) {
+      const takeOver = { ...moveCommandWire.empty(), number, takeOver: true };
+      return void (await this.#links.command("moves", moveCommandWire.encode(takeOver)));
+    }
+    if (moving?.isServing !== false) return;
     checkMovable({ name: moving.self.name, level: this.#parts.level });
     await this.command({ takeOver: number });
     // The root would end the move, and so drop the copy, if it were reported as not served.
@@ -89,7 +106,7 @@ export class LocalShard {
   }
 
   /** Counts writes by watching all keys for `sampleMs`. */
-  async measure(sampleMs: number): Promise<etcd.ShardLoad> {
+  async measure({ sampleMs, byRanges }: Measure): Promise<etcd.ShardLoad> {
     const parts = this.#parts;
     const written = new Map<string, number>();
     const everything = { key: Uint8Array.of(0), rangeEnd: Uint8Array.of(0) };
@@ -108,11 +125,21 @@ export class LocalShard {
     } finally {
       watcher.cancel();
     }
-    const prefixes = await parts.inSlices(parts.replicas.measure(written));
-    return { shard: this.shards.state.self, isReachable: true, prefixes, inDoubt: [] };
+    const { machine } = parts.member;
+    const check = (): void => {
+      if (parts.isClosed || machine !== parts.member.machine) throw new ClusterError("STOPPED");
+    };
+    const load = {
+      ...etcd.shardLoadWire.empty(),
+      shard: this.shards.state.self,
+      isReachable: true,
+    };
+    return byRanges
+      ? { ...load, ranges: await parts.inSlices(machine.shards.moves.measure(written), check) }
+      : { ...load, prefixes: await parts.inSlices(machine.replicas.measure(written), check) };
   }
 
-  /** On the leader: promotes this shard if the map moves a prefix here. */
+  /** On the leader: completes a move to this shard that began before the map was unified. */
   lead(): void {
     const move = this.#wanted;
     if (move === undefined || this.#isPulling) return;

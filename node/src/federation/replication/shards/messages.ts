@@ -46,6 +46,9 @@ export const reportWire = message("pyralog.replication.ShardReport", {
   /** Whether it owns a prefix whose keys it never received. */
   isMissingKeys: bool(10),
   revision: safeUint64(11),
+  /** Whether it has the cancelled move, and will neither release its range nor begin to serve. */
+  isCancelled: bool(20),
+  progress: optional(21, etcd.moveProgressWire),
 });
 export type Report = MessageValue<typeof reportWire>;
 
@@ -70,7 +73,10 @@ export const shardCallWire = message("pyralog.replication.ShardCall", {
   /** From the root; answered with a `ShardReport`. */
   sync: optional(1, syncWire),
   /** From the root; answered with a `ShardLoad`. */
-  measure: optional(2, message("pyralog.replication.Measure", { sampleMs: uint32(1) })),
+  measure: optional(
+    2,
+    message("pyralog.replication.Measure", { sampleMs: uint32(1), byRanges: bool(2) }),
+  ),
   /** To the root; answered with an `AllocateIdsResponse`. */
   allocateIds: optional(3, etcd.allocateIdsRequestWire),
   /** To the root, for an administrator; answered with a `ShardsResponse`. */
@@ -78,3 +84,4 @@ export const shardCallWire = message("pyralog.replication.ShardCall", {
   request: bytes(5),
 });
 export type ShardCall = MessageValue<typeof shardCallWire>;
+export type Measure = NonNullable<ShardCall["measure"]>;

@@ -1,19 +1,17 @@
 /** One member's part in sharding: handles requests from operators and from other shards. */
-import { emptyBytes, equalBytes, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, featureLevel } from "#cluster/mvcc";
-import { assignedTo } from "#cluster/replicas";
 import { LinkError, type ClusterNetwork } from "#ports";
 import type { Administration } from "../administration.ts";
 import type { Calls } from "../calls.ts";
-import { checkMovable } from "../handshake.ts";
 import { linkLimits } from "../limits.ts";
-import { hasCode, isExpected, type Parts } from "../parts.ts";
 import { Transactions } from "./commit/transactions.ts";
+import { attempt, hasCode, type Parts } from "../parts.ts";
 import { LocalShard } from "./local-shard.ts";
 import {
   changed,
   invalid,
+  moveAsked,
   partnerOf,
   shardNamed,
   unified,
@@ -23,13 +21,23 @@ import {
   withoutShard,
   withShard,
 } from "./map-changes.ts";
-import { reportWire, syncWire, type Report, type ShardCall, type Sync } from "./messages.ts";
+import {
+  reportWire,
+  syncWire,
+  type Measure,
+  type Report,
+  type ShardCall,
+  type Sync,
+} from "./messages.ts";
+import { Balancer } from "./moves/balancer.ts";
+import { MoveRequests } from "./moves/move-requests.ts";
+import { Mover } from "./moves/mover.ts";
 import { ShardReads } from "./reads/shard-reads.ts";
 import { callShard, RootShard } from "./root-shard.ts";
 import { ShardLinks } from "./shard-links.ts";
 
-export type ShardAction = "list" | "add" | "move" | "remove" | "skip";
-const actions: readonly ShardAction[] = ["list", "add", "move", "remove", "skip"];
+const actions = ["list", "add", "move", "remove", "skip", "balance", "progress"] as const;
+export type ShardAction = (typeof actions)[number];
 
 export class Sharding {
   readonly links: ShardLinks;
@@ -39,6 +47,9 @@ export class Sharding {
   readonly #calls: Calls;
   readonly #local: LocalShard;
   readonly #root: RootShard;
+  readonly #mover: Mover;
+  readonly #moves: MoveRequests;
+  readonly #balancer: Balancer;
 
   constructor(given: { parts: Parts; calls: Calls; admin: Administration }) {
     this.#parts = given.parts;
@@ -46,13 +57,23 @@ export class Sharding {
     this.links = new ShardLinks(given.parts, given.calls);
     this.reads = new ShardReads(this.links);
     this.transactions = new Transactions(this.links);
-    this.#local = new LocalShard(given.parts, given.admin);
+    this.#local = new LocalShard(this.links, given.admin);
     this.#root = new RootShard({ ...given, local: this.#local });
+    this.#mover = new Mover(this.links, this.#local);
+    this.#moves = new MoveRequests({
+      ...given,
+      local: this.#local,
+      root: this.#root,
+      load: (measure) => this.#load(measure),
+      map: () => this.#map(),
+      change: (next) => this.#change(next),
+    });
+    this.#balancer = new Balancer(given.parts, this.#moves);
   }
 
   get described(): etcd.ShardsResponse {
     const { map, self, unheard } = this.#local.shards.state;
-    return { header: undefined, map, self, loads: [], unheard };
+    return { ...etcd.shardsResponseWire.empty(), map, self, unheard };
   }
 
   tick(): void {
@@ -61,7 +82,9 @@ export class Sharding {
     this.reads.tick();
     if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
     this.#local.lead();
+    this.#mover.lead();
     if (shards.isRoot) this.#root.lead();
+    if (shards.isRoot) this.#balancer.lead();
   }
 
   /** The caller has checked that an administrator asks. @throws ClusterError */
@@ -77,15 +100,30 @@ export class Sharding {
     const root = this.#otherRoot;
     if (root !== undefined) {
       const asked = { action, request: etcd.shardRequestWire.encode(request) };
-      const timeoutMs = action === "move" ? linkLimits.moveMsMax : 2 * linkLimits.adminMsMax;
+      const isLong = action === "move" || request.drains;
+      const timeoutMs = isLong
+        ? linkLimits.moveMsMax
+        : linkLimits.measureMsMax + linkLimits.adminMsMax;
       const value = await callShard(this.#calls, { shard: root, timeoutMs, ...asked });
       return { ...etcd.shardsResponseWire.decode(value), self: this.described.self };
     }
     if (action === "list") return this.#list(request.sampleMs);
+    if (action === "progress") {
+      const progress = await this.#moves.progress();
+      return { ...this.described, progress };
+    }
     if (action !== "skip") await this.#hearAll();
+    return action === "balance" ? this.#balance(request) : this.#act(action, request);
+  }
+
+  async #act(action: ShardAction, request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
+    if (request.drains && request.isForced) throw invalid("a lost shard cannot be drained");
     if (request.isDryRun) return this.#simulate(action, request);
     if (action === "add") await this.#add(request.shard);
-    if (action === "move") await this.#move(request);
+    if (action === "move") {
+      await this.#unify();
+      await this.#moves.move(moveAsked(await this.#map(), request));
+    }
     if (action === "remove") await this.#remove(request);
     if (action === "skip") await this.#skip(request);
     await this.syncAll();
@@ -120,7 +158,7 @@ export class Sharding {
     const { shards } = this.#local;
     if (peer === shards.state.map.shards[0]?.id) {
       if (sync !== undefined) return reportWire.encode(await this.#follow(sync));
-      return etcd.shardLoadWire.encode(await this.#load(measure?.sampleMs ?? 0));
+      return etcd.shardLoadWire.encode(await this.#load(measure));
     }
     if (!shards.isRoot || shards.get(peer) === undefined) throw new ClusterError("SHARD_UNLISTED");
     return this.#serveAsRoot(call);
@@ -159,17 +197,19 @@ export class Sharding {
 
   async #list(sampleMs: number): Promise<etcd.ShardsResponse> {
     const map = await this.#map();
-    const loads = map.shards.map(async (shard, index): Promise<etcd.ShardLoad> => {
-      if (index === 0) return { ...(await this.#load(sampleMs)), shard: shard.id };
-      const asked = { shard, measure: { sampleMs }, timeoutMs: linkLimits.adminMsMax };
-      const value = await attempt(callShard(this.#calls, asked));
-      return { ...etcd.shardLoadWire.decode(value ?? emptyBytes), shard: shard.id };
-    });
-    return { ...this.described, map, loads: await Promise.all(loads) };
+    const loads = await this.#moves.loads(map, { sampleMs, byRanges: false });
+    return { ...this.described, map, loads, progress: await this.#moves.progress() };
   }
 
-  async #load(sampleMs: number): Promise<etcd.ShardLoad> {
-    return { ...(await this.#local.measure(sampleMs)), inDoubt: this.transactions.recovery.list() };
+  async #balance(request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
+    if (request.auto !== "") await this.#moves.switchBalancer(request);
+    const map = await this.#map();
+    const planned = request.auto === "" ? await this.#moves.plan(map, request.sampleMs) : {};
+    return { ...this.described, map, ...planned };
+  }
+
+  async #load(measure: Measure = { sampleMs: 0, byRanges: false }): Promise<etcd.ShardLoad> {
+    return { ...(await this.#local.measure(measure)), inDoubt: this.transactions.recovery.list() };
   }
 
   /** @throws ClusterError while a restored root cannot reach a shard */
@@ -194,7 +234,7 @@ export class Sharding {
     const report = await this.#reach(shard);
     if (report?.isMissingKeys === true) {
       if (!isDryRun) await this.#root.sync(shard, { acceptsLoss: true });
-      return [{ shard: shard.id, isReachable: true, prefixes: [], inDoubt: [] }];
+      return [{ ...etcd.shardLoadWire.empty(), shard: shard.id, isReachable: true }];
     }
     await this.#change(async (map) => {
       const partner = partnerOf(map, shard);
@@ -220,9 +260,13 @@ export class Sharding {
   /** A dry run: validates the change against the map without applying it. */
   async #simulate(action: ShardAction, request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
     const map = await this.#map();
-    const { prefix, shard } = request;
+    const { shard, drains } = request;
+    if (action === "remove" && drains) {
+      const plan = await this.#moves.planDrain(map, shardNamed(map, shard));
+      return { ...this.described, map, plan };
+    }
     if (action === "add") await this.#resolve(shard);
-    if (action === "move") withMove(map, { prefix, to: shardNamed(map, shard).id });
+    if (action === "move") withMove(map, moveAsked(map, request));
     if (action === "remove") await this.#without(map, request);
     const loads = action === "skip" ? await this.#skip(request) : [];
     return { ...this.described, map, loads };
@@ -248,6 +292,7 @@ export class Sharding {
 
   async #remove(request: etcd.ShardRequest): Promise<void> {
     const shard = shardNamed(await this.#map(), request.shard);
+    if (request.drains) await this.#moves.drain(shard);
     await this.#change((map) => this.#without(map, { ...request, shard: shard.id }));
     if (!request.isForced) await attempt(this.#root.sync(shard));
   }
@@ -274,31 +319,6 @@ export class Sharding {
       );
     }
     return withoutLostShard(withMoveEnded(map, report.isServing ? id : undefined), shard);
-  }
-
-  async #move({ prefix, shard }: etcd.ShardRequest): Promise<void> {
-    const parts = this.#parts;
-    const { id: to } = shardNamed(await this.#map(), shard);
-    const isOurs = ({ move }: etcd.ShardMap): boolean =>
-      move?.to === to && equalBytes(move.prefix, prefix);
-    await this.#change(async (map) => {
-      const next = isOurs(map) ? undefined : withMove(map, { prefix, to: shardNamed(map, to).id });
-      if (next?.move === undefined) return undefined;
-      // Both must be done with any earlier move, whose promotion could otherwise act on this one.
-      const checks = [next.move.from, to].map(async (id) => {
-        const { name } = shardNamed(map, id);
-        checkMovable({ name, level: (await this.#root.sync(shardNamed(map, id), { map })).level });
-      });
-      await Promise.all(checks);
-      return next;
-    });
-    while (isOurs(this.described.map)) {
-      if (parts.isClosed) throw new ClusterError("STOPPED");
-      await parts.sleep(linkLimits.retryMs);
-    }
-    const map = await this.#map();
-    if (assignedTo(map, latin1FromBytes(prefix)) === to) return;
-    throw new ClusterError("SHARD_MOVE_FAILED", map.failure.replace("etcdserver: replica: ", ""));
   }
 
   /** Changes the map, and retries if it was changed concurrently. */
@@ -334,12 +354,4 @@ export class Sharding {
     if (network === undefined) throw new ClusterError("REPLICATION_OFF");
     return network;
   }
-}
-
-/** Resolves with undefined after a refusal or a link failure. */
-function attempt<Value>(work: Promise<Value>): Promise<Value | undefined> {
-  return work.catch((error: unknown) => {
-    if (!isExpected(error)) throw error;
-    return undefined;
-  });
 }

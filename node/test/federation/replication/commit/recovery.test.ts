@@ -5,6 +5,7 @@ import { alarmType } from "#cluster/mvcc";
 import { commitCommandWire } from "#cluster/shards";
 import { isEqual } from "../../../cluster/machine/cross-cluster/a-height.ts";
 import { activeActive, federated, keyOf, recordOf } from "../a-federation.ts";
+import { moveAsBefore } from "../older-move.ts";
 import { administer, del, put, threeShards } from "./three-shards.ts";
 
 const commitsOf = ({ backend }) => backend.machine.shards.commits;
@@ -174,12 +175,13 @@ describe("a transaction across shards", () => {
   it(
     "asks for an upgrade while a shard is at the first feature level",
     federated(
-      async ({ c0, c1, c2 }) => {
+      async (federation) => {
+        const { c0, c1, c2 } = federation;
         for (const site of [c2, c1]) {
           await site.replicator.sharding.join("c0");
           await administer(c0, { action: "add", shard: site.name });
         }
-        await administer(c0, { action: "move", shard: "c1", prefix: keyOf("b") });
+        await moveAsBefore(federation, { shard: "c1", prefix: keyOf("b") });
         await assert.rejects(c0.txn(both), { code: "SHARDS_SPANNED", message: /upgrade all/ });
       },
       { old: ["c2"] },

@@ -1,6 +1,6 @@
 /**
  * Writes a few keys in sequential transactions, and compares their fields at the home with a model
- * that ignores moves. A move may renumber revisions, but only upwards and in order.
+ * that ignores moves. A promotion may renumber revisions, but only upwards and in order.
  */
 import { bytesFromText, textFromBytes, type Prng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
@@ -22,6 +22,8 @@ const noOperation = etcd.requestOpWire.empty();
 
 export class KeyModel {
   checks = 0;
+  /** Set where the keys move between shards, which keeps their revisions. */
+  keepsRevisions = false;
   readonly #federation: SimFederation;
   readonly #prefix: string;
   readonly #prng: Prng;
@@ -132,11 +134,18 @@ export class KeyModel {
     for (const [revision, number] of revisions) {
       const isOrdered = revisions.every(([other, its]) => revision < other === number < its);
       if (!isOrdered) return broken(this.#prefix, "order of revisions");
-      // A reused revision would make a client's earlier compare match a different write.
-      for (const [earlier, its] of this.#meanings) {
-        if (its < number && earlier >= revision) return broken(this.#prefix, "stale revision");
-      }
+      const fault = this.#checkMeaning(revision, number);
+      if (fault !== undefined) return broken(this.#prefix, fault);
       this.#meanings.set(revision, number);
+    }
+    return undefined;
+  }
+
+  /** A reused revision would make a client's earlier compare match a different write. */
+  #checkMeaning(revision: bigint, number: number): string | undefined {
+    for (const [earlier, its] of this.#meanings) {
+      if (its < number && earlier >= revision) return "stale revision";
+      if (this.keepsRevisions && its === number && earlier !== revision) return "changed revision";
     }
     return undefined;
   }

@@ -1,19 +1,22 @@
 /**
- * One seed of three shards: clients use every node while a prefix moves from shard to shard and
- * leaders crash. Each key's history must be linearizable, its fields must be the
- * model's, and the keys must end on one shard.
+ * One seed of three shards: clients use every node while a prefix, and a range inside it, move from
+ * shard to shard and leaders crash. Each key's history must be linearizable, its fields and
+ * revisions must be the model's, and the keys must end on one shard.
  */
 import { bytesFromText, textFromBytes, type Prng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { ClusterMember } from "@pyralog/node/cluster/drivers";
 import type { ShardAction } from "@pyralog/node/federation/replication";
 import { RegisterHistory, violation } from "#checkers";
+import { drawFrom } from "../draw-from.ts";
 import { KeyModel } from "./key-model.ts";
 import { drawReplicationOptions } from "./options.ts";
 import { SimFederation, type Site } from "./sim-federation.ts";
 
 const prefix = "/p/";
 const keys = ["a", "b", "c", "d"].map((name) => prefix + name);
+const whole: Partial<etcd.ShardRequest> = { prefix: bytesFromText(prefix) };
+const inner = { span: { key: bytesFromText(`${prefix}b`), end: bytesFromText(`${prefix}d`) } };
 const [moves, waitMsMax] = [4, 90_000];
 
 export async function runShardsSeed(options: {
@@ -60,11 +63,16 @@ class ShardsRun {
       await this.#administer("add", site);
     }
     const clients = sites.map((site) => this.#work(site));
-    clients.push(new KeyModel(this.federation, `${prefix}model/`).work(() => this.#isOver));
+    const model = new KeyModel(this.federation, `${prefix}model/`);
+    model.keepsRevisions = true;
+    clients.push(model.work(() => this.#isOver));
     let owner = this.#root;
     for (let move = 0; move < moves; move++) {
       const target = this.federation.site((sites.indexOf(owner) + 1 + this.#prng.below(2)) % 3);
-      const victim = this.#prng.chance(1, 2) ? owner : target;
+      const victim = drawFrom(this.#prng, [owner, target, this.#root]) ?? owner;
+      // The prefix then has two sources.
+      if (move === 2)
+        await this.#administer("move", { name: `c${this.#prng.below(3)}`, keys: inner });
       await Promise.all([this.#administer("move", target), move % 2 === 1 && this.#crash(victim)]);
       owner = target;
       await owner.sleep(500);
@@ -79,7 +87,7 @@ class ShardsRun {
   }
 
   async #crash(site: Site): Promise<void> {
-    await site.sleep(this.#prng.below(1_500));
+    await site.sleep(this.#prng.below(800));
     const leader = site.running.find((name) => isLeader(site.member(name)));
     if (leader === undefined) return;
     site.crash(leader, "kill");
@@ -87,14 +95,11 @@ class ShardsRun {
     site.start(leader);
   }
 
-  #administer(action: ShardAction, { name: shard }: Site): Promise<void> {
-    const request = {
-      shard,
-      prefix: bytesFromText(prefix),
-      sampleMs: 0,
-      isDryRun: false,
-      isForced: false,
-    };
+  #administer(
+    action: ShardAction,
+    { name: shard, keys: moved = whole }: Pick<Site, "name"> & { readonly keys?: typeof whole },
+  ): Promise<void> {
+    const request = { ...etcd.shardRequestWire.empty(), shard, ...moved };
     const ask = async (name: string, member: ClusterMember): Promise<boolean> => {
       const { sharding } = this.#root.replicator(name);
       await member.readBarrier();

@@ -1,0 +1,193 @@
+/** Drives a move: the target's leader pulls batches of versions from any member of the source. */
+import { bool, embedded, message, safeUint64, type etcd } from "@pyralog/chain/codec";
+import type { MessageValue } from "@pyralog/chain/codec";
+import { alarmType, ClusterError, storedRules } from "#cluster/mvcc";
+import {
+  cursorWire,
+  moveCommandWire,
+  moveLimits,
+  versionBatchWire,
+  type MoveCommand,
+  type Moves,
+  type VersionBatch,
+} from "#cluster/shards";
+import { linkLimits } from "../../limits.ts";
+import { hasCode, isExpected, locked, type Parts } from "../../parts.ts";
+import type { LocalShard } from "../local-shard.ts";
+import type { ShardLinks } from "../shard-links.ts";
+import { CopyPace } from "./copy-pace.ts";
+
+const pullWire = message("pyralog.replication.MovePull", {
+  number: safeUint64(1),
+  from: embedded(2, cursorWire),
+  /** The target has applied all before `from`: the source releases if one batch holds the rest. */
+  release: bool(3),
+  /** The source pauses the range's writes for a moment, unless it releases. */
+  pause: bool(4),
+});
+type Pull = MessageValue<typeof pullWire>;
+
+const topic = "moves";
+const locksPollMs = 10;
+
+export class Mover {
+  readonly #parts: Parts;
+  readonly #links: ShardLinks;
+  readonly #local: LocalShard;
+  /** The leader's duties that are in progress. */
+  readonly #running = new Set<string>();
+  #announced = 0;
+
+  constructor(links: ShardLinks, local: LocalShard) {
+    this.#parts = links.parts;
+    this.#links = links;
+    this.#local = local;
+    links.handle(topic, (body) => this.#serve(pullWire.decode(body)));
+  }
+
+  /** Called on every tick of the leader. */
+  lead(): void {
+    const { isPurging, isReceiving, transfer } = this.#moves;
+    const { isPaused, map } = this.#links.shards.state;
+    if (isPurging) this.#run("purge", () => this.#purge());
+    if (map.move === undefined) return;
+    const { move } = map;
+    if (isPaused) this.#run("resume", () => this.#resume(move));
+    if (isReceiving) this.#run("pull", () => this.#pull(move));
+    if (transfer?.isServed === true) this.#announce(move);
+  }
+
+  get #moves(): Moves {
+    return this.#parts.member.machine.shards.moves;
+  }
+
+  get #isLeading(): boolean {
+    return !this.#parts.isClosed && this.#parts.isLeader;
+  }
+
+  #run(duty: string, work: () => Promise<unknown>): void {
+    if (this.#running.has(duty)) return;
+    this.#running.add(duty);
+    this.#parts.spawn(work().finally(() => this.#running.delete(duty)));
+  }
+
+  #command(fields: Partial<MoveCommand>): Promise<unknown> {
+    return this.#links.command(topic, encoded(fields));
+  }
+
+  async #purge(): Promise<void> {
+    while (this.#isLeading && this.#moves.isPurging) await this.#command({ purge: true });
+  }
+
+  /** The leader has noticed the pause up to a tick late. */
+  async #resume({ number }: etcd.ShardMove): Promise<void> {
+    await this.#parts.sleep(moveLimits.pauseMs - linkLimits.tickMs);
+    await this.#command({ number, resume: true });
+  }
+
+  /** On any member of the source. @throws ClusterError */
+  async #serve(pull: Pull): Promise<Uint8Array> {
+    const { number, release, pause } = pull;
+    await this.#parts.member.readBarrier();
+    const { alarms } = this.#parts.member.machine;
+    if (alarms.raised(alarmType.corrupt).length > 0) throw new ClusterError("CORRUPT");
+    const batch = await this.#read(pull);
+    if (release && batch.isCaughtUp && !batch.isLast) {
+      await this.#command({ number, release, pause });
+      return versionBatchWire.encode(await this.#read(pull));
+    }
+    if (pause) await this.#command({ number, pause });
+    return versionBatchWire.encode(batch);
+  }
+
+  async #read(pull: Pull): Promise<VersionBatch> {
+    const moves = this.#moves;
+    const batch = await this.#parts.inSlices(moves.read(pull), () => {
+      const isSame = moves === this.#moves && moves.transfer?.number === pull.number;
+      if (!isSame || this.#parts.isClosed) throw new ClusterError("REPLICA_MOVING");
+    });
+    if (batch === undefined) throw new ClusterError("REPLICA_MOVING");
+    return batch;
+  }
+
+  /** On the target's leader: copies until it serves the range, or gives up. */
+  async #pull(move: etcd.ShardMove): Promise<void> {
+    const parts = this.#parts;
+    const pace = new CopyPace(() => parts.monotonicMs);
+    const { number } = move;
+    while (this.#isPulling(move)) {
+      try {
+        await this.#copy(move, pace);
+      } catch (error) {
+        if (!isExpected(error)) throw error;
+        const isLate = pace.failed() > linkLimits.moveFailingMsMax;
+        if (isLate || hasCode(error, ["SHARD_FULL"])) {
+          return this.#local.command({ failed: { number, reason: error.message } });
+        }
+        const isLocked = hasCode(error, [...locked, "KEY_IN_DOUBT", "KEY_LOCKED"]);
+        await parts.sleep(isLocked ? (pace.locked() ?? locksPollMs) : linkLimits.retryMs);
+      }
+    }
+    if (this.#moves.transfer?.isServed === true) this.#announce(move);
+  }
+
+  #isPulling({ number }: etcd.ShardMove): boolean {
+    return this.#isLeading && this.#moves.isReceiving && this.#moves.transfer?.number === number;
+  }
+
+  /** Copies until it has caught up once. Each batch is fetched while the last one is applied. */
+  async #copy(move: etcd.ShardMove, pace: CopyPace): Promise<void> {
+    const { number } = move;
+    const from = this.#moves.transfer?.cursor ?? cursorWire.empty();
+    const pause = from.isCatchingUp && pace.pausesForRelease();
+    let batch = await this.#fetch(move, { from, release: from.isCatchingUp, pause });
+    while (this.#isPulling(move)) {
+      const next = batch.isCaughtUp
+        ? undefined
+        : this.#fetch(move, { from: batch.next, release: false, pause: pace.pausesForCopy() });
+      this.#parts.spawn(next ?? Promise.resolve());
+      this.#checkRoom(batch);
+      await this.#command({ number, copy: batch });
+      pace.copied(batch);
+      if (next === undefined) return;
+      batch = await next;
+    }
+  }
+
+  async #fetch(move: etcd.ShardMove, pull: Omit<Pull, "number">): Promise<VersionBatch> {
+    const source = this.#links.shards.get(move.from);
+    if (source === undefined) throw new ClusterError("SHARD_UNLISTED");
+    const body = pullWire.encode({ ...pull, number: move.number });
+    const answer = await this.#links.call(source, { topic, body, isRepeatable: true });
+    return versionBatchWire.decode(answer, storedRules);
+  }
+
+  /** Refuses before the quota is reached, since its alarm would stop the shard's own writes. */
+  #checkRoom({ versions, isLast }: VersionBatch): void {
+    const { member } = this.#parts;
+    const { alarms, sizeInUseBytes } = member.machine;
+    const bytes = versions.reduce((sum, { record }) => sum + record.length, 0);
+    const quota = Number(member.status().quotaBytes);
+    const isFull = alarms.raised(alarmType.noSpace).length > 0;
+    if (!isFull && (isLast || sizeInUseBytes + bytes < moveLimits.quotaPercent * (quota / 100)))
+      return;
+    const name = this.#links.shards.self?.name;
+    const remedy = "raise its cluster.quota_bytes, compact, or move a smaller range";
+    throw new ClusterError("SHARD_FULL", `${name} has no room for the range; ${remedy}`);
+  }
+
+  /** Other shards need not wait for the root, which may be down, to learn of the new owner. */
+  #announce({ number, from, to }: etcd.ShardMove): void {
+    if (this.#announced === number) return;
+    this.#announced = number;
+    const body = encoded({ number, arrived: true });
+    for (const shard of this.#links.shards.state.map.shards) {
+      if (shard.id === from || shard.id === to) continue;
+      this.#parts.spawn(this.#links.propose(shard, { topic, body, isRepeatable: true }));
+    }
+  }
+}
+
+function encoded(fields: Partial<MoveCommand>): Uint8Array {
+  return moveCommandWire.encode({ ...moveCommandWire.empty(), ...fields });
+}
