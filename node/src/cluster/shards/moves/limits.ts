@@ -4,10 +4,12 @@ export const moveLimits = Object.freeze({
   batchBytes: 512 * 1024,
   /** Keys and versions that the source examines for one batch. */
   batchVisitsMax: 32_768,
-  /** The source pauses a range's writes for this long to let the copy or its locks catch up. */
+  /** The source pauses a range's writes to let the copy catch up, or its locks end. */
   pauseMs: 200,
-  /** The least time from one such pause to the next. */
-  pauseEveryMs: 400,
+  /** The pauses double up to this while the writers stay ahead. */
+  pauseMsMax: 400,
+  /** The time between two pauses, in which every waiting write is tried again. */
+  pauseGapMs: 80,
   /** After a pause that has not freed the range's locks, its writers are left alone. */
   locksRetryMs: 1_000,
   /** A move is cancelled before it fills more of the target's quota. */

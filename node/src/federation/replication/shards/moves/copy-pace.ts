@@ -9,8 +9,9 @@ export class CopyPace {
   /** A round copies up to the revision that the source had at its beginning. */
   #round = { revision: 0, batches: 0 };
   #batchesBefore = Number.POSITIVE_INFINITY;
-  #isBehind = false;
-  #pausedAtMs = Number.NEGATIVE_INFINITY;
+  /** Zero while the copy gains on the writers. */
+  #pauseMs = 0;
+  #pausedUntilMs = Number.NEGATIVE_INFINITY;
   #failingSinceMs: number | undefined;
   #hasMetLocks = false;
 
@@ -27,7 +28,9 @@ export class CopyPace {
     if (!next.isCatchingUp || !this.#hasMetLocks) this.#failingSinceMs = undefined;
     const batches = ++this.#round.batches;
     if (!next.isCatchingUp || (!isCaughtUp && next.main <= this.#round.revision)) return;
-    this.#isBehind ||= batches > 1 && batches > shrinkMin * this.#batchesBefore;
+    if (batches > 1 && batches > shrinkMin * this.#batchesBefore) {
+      this.#pauseMs = Math.min(2 * this.#pauseMs || moveLimits.pauseMs, moveLimits.pauseMsMax);
+    }
     this.#batchesBefore = this.#round.revision === 0 ? this.#batchesBefore : batches;
     this.#round = { revision: history.revision, batches: 0 };
   }
@@ -40,24 +43,24 @@ export class CopyPace {
 
   /** The range has locks. Returns how long to leave it alone, once a pause has not ended them. */
   locked(): number | undefined {
-    const nowMs = this.#nowMs();
     this.#hasMetLocks = true;
-    return nowMs - this.#pausedAtMs < moveLimits.pauseMs ? undefined : moveLimits.locksRetryMs;
+    return this.#nowMs() < this.#pausedUntilMs ? undefined : moveLimits.locksRetryMs;
   }
 
-  pausesForCopy(): boolean {
-    return this.#isBehind && this.#pause();
+  /** The pause to ask for with the next batch, in milliseconds; zero for none. */
+  pauseForCopy(): number {
+    return this.#pause(this.#pauseMs);
   }
 
-  /** Asked with every attempt to release; the source pauses only if it does not release. */
-  pausesForRelease(): boolean {
-    return this.#pause();
+  /** The same for an attempt to release. The source pauses only if it does not release. */
+  pauseForRelease(): number {
+    return this.#pause(Math.max(this.#pauseMs, moveLimits.pauseMs));
   }
 
-  #pause(): boolean {
+  #pause(pauseMs: number): number {
     const nowMs = this.#nowMs();
-    if (nowMs - this.#pausedAtMs < moveLimits.pauseEveryMs) return false;
-    this.#pausedAtMs = nowMs;
-    return true;
+    if (pauseMs === 0 || nowMs < this.#pausedUntilMs + moveLimits.pauseGapMs) return 0;
+    this.#pausedUntilMs = nowMs + pauseMs;
+    return pauseMs;
   }
 }

@@ -22,8 +22,8 @@ const pullWire = message("pyralog.replication.MovePull", {
   from: embedded(2, cursorWire),
   /** The target has applied all before `from`: the source releases if one batch holds the rest. */
   release: bool(3),
-  /** The source pauses the range's writes for a moment, unless it releases. */
-  pause: bool(4),
+  /** The source pauses the range's writes for this long, unless it releases. */
+  pauseMs: safeUint64(4),
 });
 type Pull = MessageValue<typeof pullWire>;
 
@@ -37,6 +37,8 @@ export class Mover {
   /** The leader's duties that are in progress. */
   readonly #running = new Set<string>();
   #announced = 0;
+  /** When the leader last saw the range accept writes. */
+  #openAtMs = 0;
 
   constructor(links: ShardLinks, local: LocalShard) {
     this.#parts = links.parts;
@@ -48,11 +50,11 @@ export class Mover {
   /** Called on every tick of the leader. */
   lead(): void {
     const { isPurging, isReceiving, transfer } = this.#moves;
-    const { isPaused, map } = this.#links.shards.state;
+    const { map } = this.#links.shards.state;
     if (isPurging) this.#run("purge", () => this.#purge());
     if (map.move === undefined) return;
     const { move } = map;
-    if (isPaused) this.#run("resume", () => this.#resume(move));
+    this.#endForgottenPause(move);
     if (isReceiving) this.#run("pull", () => this.#pull(move));
     if (transfer?.isServed === true) this.#announce(move);
   }
@@ -79,24 +81,36 @@ export class Mover {
     while (this.#isLeading && this.#moves.isPurging) await this.#command({ purge: true });
   }
 
-  /** The leader has noticed the pause up to a tick late. */
-  async #resume({ number }: etcd.ShardMove): Promise<void> {
-    await this.#parts.sleep(moveLimits.pauseMs - linkLimits.tickMs);
-    await this.#command({ number, resume: true });
+  /** The member that began a pause ends it, unless it has crashed. */
+  #endForgottenPause({ number }: etcd.ShardMove): void {
+    const { monotonicMs } = this.#parts;
+    if (!this.#links.shards.state.isPaused) this.#openAtMs = monotonicMs;
+    if (monotonicMs - this.#openAtMs <= moveLimits.pauseMsMax + linkLimits.tickMs) return;
+    this.#openAtMs = monotonicMs;
+    this.#parts.spawn(this.#command({ number, resume: true }));
+  }
+
+  async #releaseOrPause({ number, release, pauseMs }: Pull): Promise<void> {
+    try {
+      await this.#command({ number, release, pause: pauseMs > 0 });
+    } finally {
+      const resume = (): Promise<unknown> => this.#command({ number, resume: true });
+      const isPausing = pauseMs > 0 && this.#links.shards.state.isPaused;
+      if (isPausing) this.#parts.spawn(this.#parts.sleep(pauseMs).then(resume));
+    }
   }
 
   /** On any member of the source. @throws ClusterError */
   async #serve(pull: Pull): Promise<Uint8Array> {
-    const { number, release, pause } = pull;
     await this.#parts.member.readBarrier();
     const { alarms } = this.#parts.member.machine;
     if (alarms.raised(alarmType.corrupt).length > 0) throw new ClusterError("CORRUPT");
     const batch = await this.#read(pull);
-    if (release && batch.isCaughtUp && !batch.isLast) {
-      await this.#command({ number, release, pause });
+    if (pull.release && batch.isCaughtUp && !batch.isLast) {
+      await this.#releaseOrPause(pull);
       return versionBatchWire.encode(await this.#read(pull));
     }
-    if (pause) await this.#command({ number, pause });
+    if (pull.pauseMs > 0) await this.#releaseOrPause({ ...pull, release: false });
     return versionBatchWire.encode(batch);
   }
 
@@ -139,12 +153,12 @@ export class Mover {
   async #copy(move: etcd.ShardMove, pace: CopyPace): Promise<void> {
     const { number } = move;
     const from = this.#moves.transfer?.cursor ?? cursorWire.empty();
-    const pause = from.isCatchingUp && pace.pausesForRelease();
-    let batch = await this.#fetch(move, { from, release: from.isCatchingUp, pause });
+    const pauseMs = from.isCatchingUp ? pace.pauseForRelease() : 0;
+    let batch = await this.#fetch(move, { from, release: from.isCatchingUp, pauseMs });
     while (this.#isPulling(move)) {
       const next = batch.isCaughtUp
         ? undefined
-        : this.#fetch(move, { from: batch.next, release: false, pause: pace.pausesForCopy() });
+        : this.#fetch(move, { from: batch.next, release: false, pauseMs: pace.pauseForCopy() });
       this.#parts.spawn(next ?? Promise.resolve());
       this.#checkRoom(batch);
       await this.#command({ number, copy: batch });
