@@ -1,8 +1,9 @@
 /** A backup is a plain ustar archive. Its last entry, `SHA256`, hashes every byte before it. */
 import { createHash } from "node:crypto";
-import { mkdir, open, writeFile, type FileHandle } from "node:fs/promises";
+import { mkdir, open, type FileHandle } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { CommandError, releaseName } from "#config";
+import { writeLargeFile } from "#io";
 import { Digest } from "./chunks.ts";
 
 /** The first `size` bytes of an open file. */
@@ -90,7 +91,7 @@ async function unpack(
     const target = join(directory, name);
     await mkdir(dirname(target), { recursive: true, mode: 0o700 });
     const chunks = chunksOf(file, { start: start + blockBytes, size });
-    await writeFile(target, chunks, { flag: "wx", mode: 0o600, flush: true });
+    await writeLargeFile({ path: target, flag: "wx" }, chunks);
     start += blockBytes + padded(size);
   }
 }

@@ -1,6 +1,5 @@
 /** `pyralogd backup`: records, keys, configuration and chain of one node in one file. */
 import * as fs from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { dirname, join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { archiveOf, encryptTo, homeEntries, PinnedFiles, unwritable } from "#backup";
@@ -14,6 +13,7 @@ import {
   syncDirectory,
   type Config,
 } from "#config";
+import { writeLargeFile } from "#io";
 import type { ClusterAccess } from "../cluster/ask-cluster.ts";
 import { hasChainData } from "../has-started.ts";
 import { addAllShards } from "./all-shards.ts";
@@ -113,7 +113,7 @@ async function write(
   let sha256 = "";
   const archive = archiveOf(entries, (hash) => (sha256 = hash));
   const content = recipients.length === 0 ? archive : encryptTo(recipients)(archive);
-  await writeFile(path, content, { flag: "wx", mode: 0o600, flush: true });
+  await writeLargeFile({ path, flag: "wx" }, content);
   return { bytes: fs.statSync(path).size, sha256 };
 }
 

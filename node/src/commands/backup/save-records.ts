@@ -1,11 +1,11 @@
 /** The cluster's records as a file of `etcdctl snapshot save`, from a running or a stopped node. */
-import { writeFile } from "node:fs/promises";
 import { etcd } from "@pyralog/chain/codec";
 import { GrpcClient } from "@pyralog/grpc";
 import { oneShardHeader } from "#api/etcd";
 import { withHash } from "#backup";
 import { memberIdOf } from "#cluster/machine";
 import { CommandError } from "#config";
+import { writeLargeFile } from "#io";
 import { askCluster, type ClusterAccess } from "../cluster/ask-cluster.ts";
 import { withStoredMember } from "../cluster/stored-member.ts";
 import { showNodeId } from "../show-node-id.ts";
@@ -43,7 +43,7 @@ export function saveServedRecords(access: ClusterAccess, file: string): Promise<
           message: `another node answers at ${server.url}; name this one's port with --endpoint`,
         });
       }
-      await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
+      await writeLargeFile({ path: file }, blobsOf(client.exchange(snapshotMethod, [{}])));
       return { revision: header?.revision ?? 0n, ...(await askOtherShards(client)) };
     } finally {
       client.close();
@@ -56,7 +56,7 @@ export function saveAllShards(access: ClusterAccess, file: string): Promise<void
   return askCluster({ ...access, instead: () => "back it up with etcdctl" }, async (server) => {
     const client = new GrpcClient(server);
     try {
-      await writeFile(file, blobsOf(client.exchange(snapshotMethod, [{}])), { mode: 0o600 });
+      await writeLargeFile({ path: file }, blobsOf(client.exchange(snapshotMethod, [{}])));
     } finally {
       client.close();
     }
@@ -78,7 +78,7 @@ export function saveStoredRecords(
         "back up another member";
       throw new CommandError({ code: "CLUSTER_REFUSED", message });
     }
-    await writeFile(file, withHash(member.snapshot()), { mode: 0o600 });
+    await writeLargeFile({ path: file }, withHash(member.snapshot()));
     const { revision, replicas } = member.machine;
     return { revision: BigInt(revision), ...otherShardsIn(replicas.routes.shards.state) };
   });

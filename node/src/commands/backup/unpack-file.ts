@@ -1,8 +1,9 @@
 import { createReadStream, rmSync } from "node:fs";
-import { open, writeFile } from "node:fs/promises";
+import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { ageMagic, closing, isEncrypted, loadIdentities } from "#backup";
 import { unpackArchive, verifyArchive } from "#backup";
+import { writeLargeFile } from "#io";
 import { progress } from "./layout.ts";
 
 /** Verifies and unpacks a file of `pyralogd backup`, encrypted or not. @throws CommandError */
@@ -16,7 +17,7 @@ export async function unpackFile(
   const isAge = isEncrypted(await startOf(file));
   if (isAge) {
     progress("decrypting the archive");
-    await writeFile(decrypted, decrypt(createReadStream(file), file), { mode: 0o600 });
+    await writeLargeFile({ path: decrypted }, decrypt(createReadStream(file), file));
   }
   progress("verifying the archive");
   await verifyArchive(isAge ? decrypted : file);

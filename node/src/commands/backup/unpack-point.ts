@@ -1,6 +1,5 @@
 /** Turns a point of a continuous backup into what a file of `pyralogd backup` unpacks to. */
 import { rmSync } from "node:fs";
-import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { loadCatalog, loadUnfinished, planRestore, replay } from "#backup";
 import { unpackArchive, useFile, withHash } from "#backup";
@@ -8,7 +7,7 @@ import type { Plan, Reader, Replayed } from "#backup";
 import { backup } from "#cluster/drivers";
 import { epochMax } from "#cluster/obelisk";
 import { CommandError, loadConfig } from "#config";
-import { openTable, systemClock, systemEntropy, systemTimers } from "#io";
+import { openTable, systemClock, systemEntropy, systemTimers, writeLargeFile } from "#io";
 import { refuseExternal } from "../cluster/refuse-external.ts";
 import { numbersFrom, type RestoreOptions } from "../cluster/restore.ts";
 import { recordsName } from "./layout.ts";
@@ -85,7 +84,7 @@ export async function unpackHome({ history }: Plan, { reader, into }: Place): Pr
   const archive = join(into, "home.tar");
   await useFile(reader, {
     file: home,
-    use: (content) => writeFile(archive, content, { mode: 0o600 }),
+    use: (content) => writeLargeFile({ path: archive }, content),
   });
   await unpackArchive(archive, into);
   rmSync(archive);
@@ -102,7 +101,7 @@ export async function saveRecords(
     const ports = { table, clock: systemClock, timers: systemTimers, entropy: systemEntropy };
     const { state, compared, revision } = await replay(plan, { ...reader, ...ports });
     reader.progress?.({ what: "writing the records", done: 0, total: 0 });
-    await writeFile(join(into, recordsName), withHash(backup(state)), { mode: 0o600 });
+    await writeLargeFile({ path: join(into, recordsName) }, withHash(backup(state)));
     return { compared, revision };
   } finally {
     await table.close();

@@ -6,12 +6,19 @@ import { portErrorFrom } from "../port-error-from.ts";
 import { systemTimers } from "../system.ts";
 import { engineOptions } from "./engine-options.ts";
 import type { Engine } from "./load-engine.ts";
+import { WriteBack } from "./write-back.ts";
 
 /** Entries read before yielding to the event loop; a large value counts as several. */
 const scanPage = 500;
 /** Writes submitted before yielding to the event loop; a large value counts as several. */
 const writesPerTurn = 500;
 const bytesPerWrite = 2_048;
+
+const jobProperties = [
+  "rocksdb.num-immutable-mem-table",
+  "rocksdb.num-running-compactions",
+  "rocksdb.compaction-pending",
+];
 
 const bufferBytesDefault = 16 * 1024 * 1024;
 /**
@@ -55,6 +62,8 @@ export class RocksTable implements Table {
   /** An estimate of the write buffer's contents. */
   #buffered = { batches: 0, bytes: 0 };
   #flushed: Promise<void> = Promise.resolve();
+  readonly #writeBack: WriteBack;
+  #defragmentations = 0;
   #isClosed = false;
   #failure: PortError | undefined;
   #gathered: Gathered | undefined;
@@ -77,6 +86,13 @@ export class RocksTable implements Table {
     });
     this.#closed = closed;
     this.#bufferBytes = bufferBytes;
+    this.#writeBack = new WriteBack({
+      path,
+      isBusy: () =>
+        this.#defragmentations > 0 ||
+        jobProperties.some((name) => (this.#database.getDBIntProperty(name) ?? 0) > 0),
+      failed: (error) => void (this.#failure ??= this.#portError(error)),
+    });
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {
@@ -193,6 +209,7 @@ export class RocksTable implements Table {
       await systemTimers.pause();
     }
     await transaction.commit();
+    this.#writeBack.wake();
     await this.#database.syncWal();
     this.#flushIfSlowlyFilled();
   }
@@ -214,10 +231,14 @@ export class RocksTable implements Table {
   async defragment(): Promise<void> {
     await this.#lastWritten;
     this.#assertOpen();
+    this.#defragmentations++;
     try {
+      this.#writeBack.wake();
       await this.#database.compact({ bottommost: true });
     } catch (error) {
       throw this.#portError(error);
+    } finally {
+      this.#defragmentations--;
     }
   }
 
@@ -226,6 +247,7 @@ export class RocksTable implements Table {
     this.#isClosed = true;
     await this.#lastWritten;
     await this.#flushed;
+    await this.#writeBack.close();
     try {
       this.#database.close();
     } catch (error) {
