@@ -1,7 +1,7 @@
 /**
- * Fails if a put, a read or a transfer costs a quarter more CPU than on the last release. Both run
- * side by side and take the same loads in turns. `--release=COMMIT` or `--release=FOLDER` names
- * another version, and `--calls` or `--transfers` runs one part.
+ * Fails if a put, a read, a bulk write or a transfer costs a quarter more CPU than on the last
+ * release. Both run side by side and take the same loads in turns. `--release=COMMIT` or
+ * `--release=FOLDER` names another version, and `--calls` or `--transfers` runs one part.
  */
 import { summaryOf, type Figure } from "./measure.ts";
 import { ownRoot } from "./network/local.ts";

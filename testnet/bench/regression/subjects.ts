@@ -1,7 +1,7 @@
-/** One version's nodes, with the loads of the benchmarks `calls` and `validator`. */
+/** One version's nodes, with the loads of the benchmarks `calls`, `ingest` and `validator`. */
 import { defined } from "@pyralog/chain/base";
 import { Client } from "../cluster/client.ts";
-import { puts, reads, type Load } from "../cluster/loads.ts";
+import { ingest, puts, reads, type Load } from "../cluster/loads.ts";
 import { measureCpu } from "../cluster/side.ts";
 import { Blocks } from "../network/blocks.ts";
 import { load } from "../network/load.ts";
@@ -28,6 +28,11 @@ const loads: ReadonlyMap<string, Load> = new Map([
   ["put", { ...puts, count: 10_000, idleMs }],
   ["linearizable read", { ...reads.linearizable, count: 15_000, idleMs }],
 ]);
+const bulkHundreds = 3_000;
+const bulkLoads: ReadonlyMap<string, Load> = new Map([
+  ["bulk write of 100 old keys", ingest({ together: 1_000, isNew: false })],
+  ["bulk write of 100 new keys", ingest({ together: 1_000, isNew: true })],
+]);
 const sendersCount = 1_000;
 const transfersPerSender = 5;
 
@@ -41,11 +46,20 @@ export async function startCalls({ root, basePort }: Version): Promise<Subject> 
     return local.stop();
   };
   const side = { pids: local.nodes.map(({ pid }) => pid), client, stop };
-  return {
-    works: [...loads.keys()],
-    measure: (work) => measureCpu(side, defined(loads.get(work), "the work has a load")),
-    stop,
+  let usedMicros = 0;
+  // RocksDB goes on working after a bulk round. That is no idle cost, so the next round counts it.
+  const measureBulk = async (bulk: Load): Promise<number> => {
+    const before = usedMicros;
+    await bulk.run(client, bulkHundreds);
+    usedMicros = side.pids.reduce((sum, pid) => sum + cpuMicrosOf(pid), 0);
+    return (usedMicros - before) / bulkHundreds;
   };
+  const measure = (work: string): Promise<number> => {
+    const call = loads.get(work);
+    if (call !== undefined) return measureCpu(side, call);
+    return measureBulk(defined(bulkLoads.get(work), "the work has a load"));
+  };
+  return { works: [...loads.keys(), ...bulkLoads.keys()], measure, stop };
 }
 
 /** Four validators. */

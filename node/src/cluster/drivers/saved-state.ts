@@ -217,7 +217,7 @@ export class SavedState {
     const about = { ...place, confState, members, partitions: table, ...origin };
     this.replayBytes = 0;
     const { level } = this.machine.features;
-    const changes = this.machine.takeChanges(options);
+    const changes = this.change(() => this.machine.takeChanges(options));
     const writes = joined([[{ key: aboutKey, value: aboutWire.encode(about) }], changes.writes]);
     this.#writing = this.#write({ ...changes, writes });
     await this.#writing;
@@ -228,7 +228,7 @@ export class SavedState {
   /** Back pressure: frees some memory, even within an entry. Call while `applying` is set. */
   async relieve(): Promise<void> {
     const hasBlocks = this.#savedLevel >= featureLevel.recovery;
-    await this.#write(this.machine.storage.takeAhead({ hasBlocks }));
+    await this.#write(this.change(() => this.machine.storage.takeAhead({ hasBlocks })));
     await (hasBlocks ? undefined : this.#writing);
   }
 

@@ -25,6 +25,8 @@ const headPage = 0;
 
 /** Bounds the versions that a start after a crash adds to the index again. */
 const unindexedBytesMax = 24 * 1024 * 1024;
+/** Changed pages are saved early if they take at most this share of the new versions' size. */
+const cheapShare = 1 / 4;
 
 /** `ahead` may be written in several batches; `writes` go into the checkpoint's, after them. */
 export interface UnsavedIndex extends Unsaved {
@@ -100,13 +102,14 @@ export class VersionIndex {
   /** Whether to save it with this checkpoint. Random writes share more pages if it waits. */
   get isDue(): boolean {
     const { dirtyBytes, cache } = this.pages;
-    const isCheap = dirtyBytes <= this.#unindexedBytes;
+    const isCheap = dirtyBytes <= this.#unindexedBytes * cheapShare;
     return this.#isOutdated || isCheap || this.isBehind || cache.isCrowded;
   }
 
   /** No block may be open. */
   takeWrites(): UnsavedIndex {
     if (!this.#isOutdated && this.#unindexedBytes === 0) return nothingUnsaved;
+    this.keys.settle();
     // A compaction is meant to free space, so it keeps no spare pages.
     const unused = this.pages.takeUnused(this.#isOutdated ? 0 : this.pages.dirtyCount);
     this.#isOutdated = false;

@@ -178,6 +178,7 @@ export class VersionStorage {
 
   /** Takes what may be written in the middle of an entry: up to `bytesMax` of pages, and blocks. */
   takeAhead({ bytesMax, hasBlocks }: { bytesMax: number; hasBlocks: boolean }): Unsaved {
+    if (bytesMax > 0) this.index.keys.settle();
     const pages = this.savesIndex ? this.index.pages.takePages(bytesMax) : nothingUnsaved;
     return joinUnsaved([pages, hasBlocks ? this.blocks.takeFresh() : nothingUnsaved]);
   }

@@ -94,10 +94,14 @@ export class Branch extends Page {
       if (key < this.childAt(middle).key) high = middle;
       else low = middle + 1;
     }
-    let at = low - 1;
-    while (at > 0 && this.childAt(at).key === key && compareBound(this.childAt(at), position) > 0)
-      at--;
-    return at;
+    if (low === 1 || this.childAt(low - 1).key !== key) return low - 1;
+    // A long history has many children.
+    for ([low, high] = [1, low]; low < high;) {
+      const middle = (low + high) >> 1;
+      if (compareBound(this.childAt(middle), position) > 0) high = middle;
+      else low = middle + 1;
+    }
+    return low - 1;
   }
 
   summary(): Summary {

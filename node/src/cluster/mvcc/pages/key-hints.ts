@@ -52,6 +52,11 @@ export class KeyHints {
       this.#hash = (hash ^ (hash >>> 15)) & 0x3fff_ffff;
       this.#key = key;
     }
-    return slotLength * (this.#hash & (slotCount - 1));
+    // Of two slots, a key takes the one that has it, else a free one, else the first.
+    const slot = slotLength * (this.#hash & (slotCount - 1));
+    const other = slotLength * ((this.#hash >>> 15) & (slotCount - 1));
+    const slots = this.#slots;
+    if (slots[slot] === this.#hash) return slot;
+    return slots[other] === this.#hash || (slots[slot] !== 0 && slots[other] === 0) ? other : slot;
   }
 }

@@ -148,7 +148,7 @@ export class Leaf extends Page {
   }
 
   insert(at: number, { key, entry }: Keyed): void {
-    encodeFields(entry);
+    encodeFields(entry, entry.isLive);
     cursor.moveTo(scratch, 0).putNumber(key.length);
     const length = cursor.at + key.length + 1 + fields.at;
     if (this.#used + length > this.#bytes.length) this.#moveTo(this.#used + length + spareBytes);
@@ -166,6 +166,24 @@ export class Leaf extends Page {
     if (!entry.isLive) this.deadCount++;
     this.#stride = at - this.#insertedAt;
     this.#insertedAt = at;
+  }
+
+  /** Inserts encoded entries, none of which is live. */
+  insertReplaced(at: number, encoded: Uint8Array): void {
+    const { length } = encoded;
+    if (this.#used + length > this.#bytes.length) this.#moveTo(this.#used + length + spareBytes);
+    const [starts, start] = [this.#starts, this.#startOf(at)];
+    this.#bytes.copyWithin(start + length, start, this.#used);
+    this.#bytes.set(encoded, start);
+    this.#used += length;
+    const later = starts.splice(at);
+    for (cursor.moveTo(encoded, 0); cursor.at < length; this.deadCount++) {
+      starts.push(start + cursor.at);
+      cursor.skipText();
+      cursor.skipText();
+    }
+    for (const one of later) starts.push(one + length);
+    this.#insertedAt = -2;
   }
 
   /** Whether the page is within that size, and its buffer takes one more entry of the key. */
@@ -278,11 +296,12 @@ export class Leaf extends Page {
 
 const scratch = new Uint8Array(varintBytesMax);
 
-function encodeFields(entry: Entry): void {
+/** The result is valid until the next call. */
+export function encodeFields(entry: Entry, isLive: boolean): PageBytes {
   const { main, created } = entry;
   fields.at = 0;
   fields.putNumber(
-    (entry.isLive ? flags.live : 0) |
+    (isLive ? flags.live : 0) |
       (entry.isDeletion ? flags.deletion : 0) |
       (entry.isCreation ? flags.creation : 0) |
       (created === main ? flags.createdHere : 0) |
@@ -295,4 +314,5 @@ function encodeFields(entry: Entry): void {
   fields.putNumber(entry.bytes);
   fields.putNumber(entry.count);
   if (created !== main) fields.putNumber(created);
+  return fields;
 }

@@ -119,7 +119,7 @@ export class PageStore {
       for (const taken of all) {
         if (taken.page.taken !== taken) continue;
         taken.page.taken = undefined;
-        this.cache.add(taken.page);
+        this.#keep(taken.page);
       }
     };
     return { writes: this.#writes(all), saved };
@@ -134,6 +134,13 @@ export class PageStore {
     const deleted = this.spare.splice(spareMax).concat(freed.splice(spareMax - this.spare.length));
     const saved = (): void => void (this.spare = this.spare.concat(freed));
     return { spare: this.spare.concat(freed), writes: this.#deletions(deleted), saved };
+  }
+
+  /** A leaf of old versions alone is seldom read, and would only burden the garbage collector. */
+  #keep(page: Page): void {
+    if (!(page instanceof Leaf) || page.deadCount < page.length) return this.cache.add(page);
+    page.evicted();
+    this.cache.evictions++;
   }
 
   *#writes(all: readonly Taken[]): Generator<TableWrite, undefined> {

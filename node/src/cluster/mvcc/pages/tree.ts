@@ -9,22 +9,31 @@ import { assert, finish, type Work } from "@pyralog/chain/base";
 import type { KeyRange } from "../key-range.ts";
 import type { Place } from "../version-records.ts";
 import { countRange } from "./count-range.ts";
+import { HotKey } from "./hot-key.ts";
 import { KeyHints } from "./key-hints.ts";
 import type { Entry, Keyed } from "./leaf.ts";
 import type { PageStore } from "./page-store.ts";
 import { top } from "./page.ts";
 import { TreePath } from "./tree-path.ts";
 
+/** Hot keys take about a twelfth of the cache's size, and `settle` a few milliseconds. */
+const hotKeys = { min: 2, max: 2048, cacheBytesEach: 32 * 1024 } as const;
+
 export class Tree {
   /** Counts changes, so that a reader can tell whether an entry it holds is current. */
   changes = 0;
   readonly #store: PageStore;
   readonly #hints: KeyHints;
+  /** Each is live, and has a replaced entry in the tree, so the branches' summaries are right. */
+  readonly #hot = new Map<string, HotKey>();
+  readonly #hotMax: number;
   #path: TreePath;
 
   constructor(store: PageStore) {
     this.#store = store;
     this.#hints = new KeyHints(store);
+    const share = Math.floor(store.cache.bytesMax / hotKeys.cacheBytesEach);
+    this.#hotMax = Math.max(hotKeys.min, Math.min(hotKeys.max, share));
     this.#path = new TreePath(store);
   }
 
@@ -37,7 +46,14 @@ export class Tree {
     this.#path.root = root;
   }
 
+  /** Call before pages are saved: adds to the leaves what hot keys hold back. */
+  settle(): void {
+    for (const key of this.#hot.keys()) this.#cool(key);
+  }
+
   newest(key: string): Entry | undefined {
+    const hot = this.#hotOf(key);
+    if (hot !== undefined) return hot.newest;
     const hinted = this.#hints.find(key);
     if (hinted !== undefined) return hinted.entryAt(this.#hints.at);
     this.#path.seek(key, top);
@@ -48,12 +64,14 @@ export class Tree {
 
   /** The key's newest entry at or before the place. */
   until(key: string, place: Place): Entry | undefined {
+    this.#flush(this.#hotOf(key));
     this.#seekForward(key, place);
     return this.#entryOf(key);
   }
 
   /** The key's oldest entry after the place. */
   after(key: string, place: Place): Entry | undefined {
+    this.#flush(this.#hotOf(key));
     const at = this.#seekBackward(key, place);
     const { leaf } = this.#path;
     return at >= 0 && leaf.hasKey(at, key) ? leaf.entryAt(at) : undefined;
@@ -67,7 +85,7 @@ export class Tree {
     for (let { at } = this.#path; at < leaf.length && found.length < max;) {
       const key = leaf.keyAt(at);
       if (key >= to) break;
-      found.push({ key, entry: leaf.entryAt(at) });
+      found.push({ key, entry: this.#hotOf(key)?.newest ?? leaf.entryAt(at) });
       for (at++; at < leaf.length && !leaf.isLive(at) && leaf.hasKey(at, key);) at++;
     }
     return found;
@@ -114,7 +132,8 @@ export class Tree {
   push(key: string, entry: Entry): void {
     this.changes++;
     const isUpdate = entry.isLive && !entry.isCreation;
-    if (isUpdate && this.#pushHinted(key, entry)) return;
+    if (isUpdate && this.#pushUpdate(key, entry)) return;
+    this.#cool(key);
     const path = this.#path;
     path.seek(key, top);
     if (path.high?.key === key) path.admit(key, entry);
@@ -131,6 +150,7 @@ export class Tree {
 
   /** Adds an entry that is not live at its place. `newest` is not to be used for its key. */
   insert(key: string, entry: Entry): void {
+    this.#cool(key);
     const path = this.#path;
     path.seek(key, entry);
     path.change({ live: 0, dead: 1, changed: 0 });
@@ -168,10 +188,50 @@ export class Tree {
     leaf.insert(this.#hints.at, { key, entry });
     this.#store.resized(leaf);
     this.#path.forgetKey();
+    const bytesMax = this.#store.cache.pageBytes - (this.#store.cache.pageBytes >> 3);
+    if (this.#hot.size < this.#hotMax && HotKey.fits(key, bytesMax)) {
+      this.#hot.set(key, new HotKey({ key, entry, bytesMax }));
+    }
     return true;
   }
 
+  #hotOf(key: string): HotKey | undefined {
+    return this.#hot.size === 0 ? undefined : this.#hot.get(key);
+  }
+
+  /** Returns false if the update has to go through the branches. */
+  #pushUpdate(key: string, entry: Entry): boolean {
+    const hot = this.#hotOf(key);
+    if (hot === undefined) return this.#pushHinted(key, entry);
+    if (hot.isFull) this.#flush(hot);
+    hot.push(entry);
+    return true;
+  }
+
+  #flush(hot: HotKey | undefined): void {
+    if (hot === undefined || hot.count === 0) return;
+    const { key, newest: entry } = hot;
+    const path = this.#path;
+    path.seek(key, top);
+    const { leaf, at } = path;
+    assert(leaf.isLiveKey(at, key), "a hot key exists");
+    path.change({ live: 0, dead: hot.count, changed: 0 });
+    leaf.retire(at);
+    if (hot.count > 1) leaf.insertReplaced(at, hot.replaced);
+    leaf.insert(at, { key, entry });
+    hot.clear();
+    path.grown();
+  }
+
+  /** Call before any change of the key but an update. */
+  #cool(key: string): void {
+    if (this.#hot.size === 0) return;
+    this.#flush(this.#hot.get(key));
+    this.#hot.delete(key);
+  }
+
   #find(key: string, place: Place): TreePath {
+    this.#cool(key);
     const found = this.until(key, place);
     assert(found?.main === place.main && found.sub === place.sub, "the tree has the entry");
     return this.#path;
