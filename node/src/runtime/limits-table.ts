@@ -23,7 +23,7 @@ import {
 } from "@pyralog/chain/types";
 import { rotationLimits } from "@pyralog/governance/staking";
 import { backupLimits } from "#backup";
-import { quotaLimits } from "#cluster/drivers";
+import { pacingLimits, quotaLimits } from "#cluster/drivers";
 import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { sequencerLimits } from "#validator/sequencer";
@@ -85,6 +85,7 @@ const defaults = {
   "node/api/http": rpcLimits,
   "node/cluster/mvcc": requestLimits,
   "node/cluster, quota": quotaLimits,
+  "node/cluster, pacing": pacingLimits,
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
   "node/cluster/shards/moves": moveLimits,

@@ -1,10 +1,10 @@
 /**
- * One stream of batches. They are proposed as they arrive, several at a time, and acknowledged in
+ * One stream of batches. They are proposed several at a time, as pacing allows, and acknowledged in
  * order. The first refusal ends the stream, since later batches would leave a gap. A client that
  * reconnects resends its unacknowledged batches.
  */
 import { assert } from "@pyralog/chain/base";
-import type { etcd } from "@pyralog/chain/codec";
+import { etcd } from "@pyralog/chain/codec";
 import { checkBulkBatch } from "#cluster/machine";
 import { ClusterError, type Outcome } from "#cluster/mvcc";
 import { answerInOrder } from "./answer-in-order.ts";
@@ -33,8 +33,14 @@ async function write({
   readonly before: Promise<etcd.BulkReceipt> | undefined;
 }): Promise<etcd.BulkReceipt> {
   refuse(checkBulkBatch(bulkBatch));
-  const propose = (): Promise<Outcome> => handler.propose({ bulkBatch }, call);
-  const outcome = await propose().catch(async (error: unknown) => {
+  const { count } = etcd.PackedBatch.from(bulkBatch);
+  const propose = async (): Promise<Outcome> => {
+    // Nobody awaits the batch of an ended stream, and so late it could undo newer writes.
+    if (call.signal.aborted) throw new ClusterError("STOPPED");
+    return await handler.propose({ bulkBatch }, call);
+  };
+  const proposed = handler.backend.pacing?.admit(count, propose) ?? propose();
+  const outcome = await proposed.catch(async (error: unknown) => {
     const isEarly = error instanceof ClusterError && error.code === "BULK_BATCH_MISSING";
     if (!isEarly || before === undefined) throw error;
     // The previous batch may have been delayed: by locked keys, an election or another partition.

@@ -19,6 +19,7 @@ import { clusterLimits } from "./limits.ts";
 import type { PartitionGroups } from "./partition-groups.ts";
 import type { Answer } from "./proposals.ts";
 import type { SavedState } from "./saved-state.ts";
+import type { Pacing } from "./upkeep/pacing.ts";
 
 const noRequest = etcd.internalRaftRequestWire.empty();
 
@@ -41,6 +42,7 @@ export class Applier {
   readonly #others: PartitionGroups;
   readonly #clock: Clock;
   readonly #timers: Timers;
+  readonly #pacing: Pacing;
   #waiting: Waiting | undefined;
   #isClosed = false;
 
@@ -50,7 +52,9 @@ export class Applier {
     readonly others: PartitionGroups;
     readonly clock: Clock;
     readonly timers: Timers;
+    readonly pacing: Pacing;
   }) {
+    this.#pacing = parts.pacing;
     this.#clock = parts.clock;
     this.#timers = parts.timers;
     this.#state = parts.state;
@@ -124,9 +128,10 @@ export class Applier {
         this.#state.applying = undefined;
         this.#goOnWith(work, { left: this.#runSlice(work), caller });
       };
+      const relieve = (): Promise<void> => this.#pacing.stalled(this.#state.relieve());
       const paused = this.#timers.pause();
       const { isBacklogged } = this.#state.machine.storage;
-      const ready = isBacklogged ? paused.then(() => this.#state.relieve()) : paused;
+      const ready = isBacklogged ? paused.then(relieve) : paused;
       // A save waits for this very promise, and so resumes before the caller's next batch.
       const applying = ready.then(resume);
       this.#state.applying = applying;
@@ -181,7 +186,8 @@ export class Applier {
       if (member !== undefined) this.#state.members.set({ ...member, ...described.attributes });
     }
     const error = partitions?.split === undefined ? undefined : this.#split(partitions.split.key);
-    const answer = yield* this.#state.machine.applyInSteps({ index, request });
+    const work = this.#state.machine.applyInSteps({ index, request });
+    const answer = yield* this.#pacing.observed(request, work);
     if (request.id > 0n) {
       this.#first.settle(Number(request.id), error === undefined ? answer : refused(error));
     }
@@ -204,7 +210,7 @@ export class Applier {
     for (const entry of entries) {
       if (entry.data.length > 0) {
         const request = yield* decodeLogEntry(entry.data);
-        const answer = yield* machine.applyBefore(request);
+        const answer = yield* this.#pacing.observed(request, machine.applyBefore(request));
         this.#state.observer?.ordered(entry);
         answering?.settle(Number(request.id), answer);
       }

@@ -17,6 +17,7 @@ export class Checkpoints {
   readonly #raftLog: RaftLog;
   readonly #groupOf: (number: number) => Group | undefined;
   readonly #limits: CheckpointLimits;
+  readonly #ended: () => void;
   #savedIndex: number;
   #holds = 0;
   #running: Promise<void> | undefined;
@@ -27,7 +28,9 @@ export class Checkpoints {
     /** Returns undefined for a group that does not run here. */
     readonly groupOf: (number: number) => Group | undefined;
     readonly limits?: Partial<CheckpointLimits> | undefined;
+    readonly ended: () => void;
   }) {
+    this.#ended = parts.ended;
     this.#limits = { ...clusterLimits, ...parts.limits };
     this.#state = parts.state;
     this.#raftLog = parts.raftLog;
@@ -52,6 +55,11 @@ export class Checkpoints {
     return unsavedBytes >= this.#limits.checkpointBytes || storage.isCrowded;
   }
 
+  /** Whether more writes would soon make entries wait for the checkpoint in progress. */
+  get isSavingBehind(): boolean {
+    return this.#running !== undefined && this.#state.machine.storage.isNearlyBacklogged;
+  }
+
   /** Keeps a longer log until the returned function is called. */
   holdLog(): () => void {
     this.#holds++;
@@ -71,6 +79,7 @@ export class Checkpoints {
   #make(options: SaveOptions): Promise<void> {
     this.#running = this.#save(options).finally(() => {
       this.#running = undefined;
+      this.#ended();
     });
     return this.#running;
   }

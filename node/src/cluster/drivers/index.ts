@@ -18,5 +18,6 @@ export {
   type About,
   type EntryObserver,
 } from "./saved-state.ts";
-export type { SpaceLimits } from "./space-watch.ts";
-export { quotaLimits, quotaOf } from "./space-watch.ts";
+export type { SpaceLimits } from "./upkeep/space-watch.ts";
+export { quotaLimits, quotaOf } from "./upkeep/space-watch.ts";
+export { pacingLimits } from "./upkeep/pacing.ts";

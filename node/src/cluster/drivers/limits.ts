@@ -43,8 +43,9 @@ export const clusterLimits = Object.freeze({
   pieceBytes: 512 * 1024,
   /** Keys and versions that one turn of the event loop removes after a compaction. */
   cleanedPerTurn: 1_000,
-  /** Table entries that a checkpoint prepares in one turn. */
+  /** Table entries that a checkpoint prepares in one turn, and for how long. */
   savedPerTurn: 64,
+  saveSliceMs: 2,
   /** Index pages are written in batches of this size, ahead of their checkpoint. */
   aheadBatchBytes: 2 * 1024 * 1024,
 });

@@ -2,7 +2,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import type { Clock, Disk, Entropy, Log, Table, Timers, Wire } from "#ports";
 import type { CheckpointLimits } from "./checkpoints.ts";
 import type { HomeDisk } from "./membership/membership-file.ts";
-import type { SpaceLimits } from "./space-watch.ts";
+import type { SpaceLimits } from "./upkeep/space-watch.ts";
 
 export interface MemberOptions extends SpaceLimits {
   readonly id: number;

@@ -37,9 +37,10 @@ import { firstGroup, PeerTraffic } from "./peer-traffic.ts";
 import { OwnPresence, type Presence } from "./membership/presence.ts";
 import type { Answer } from "./proposals.ts";
 import { PeerRequests, type Asked } from "./peer-requests.ts";
-import { Reclaimer } from "./reclaimer.ts";
+import { Pacing } from "./upkeep/pacing.ts";
+import { Reclaimer } from "./upkeep/reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
-import { SpaceWatch } from "./space-watch.ts";
+import { SpaceWatch } from "./upkeep/space-watch.ts";
 import { Standing, type Remembered } from "./membership/standing.ts";
 import { StateExchange } from "./state-exchange.ts";
 
@@ -68,6 +69,7 @@ export class ClusterMember implements ClusterBackend {
   readonly partitions: PartitionCoordinator;
   readonly levels: MemberLevels;
   readonly standing: Standing;
+  readonly pacing: Pacing;
   readonly #options: MemberOptions;
   readonly #traffic: PeerTraffic;
   readonly #state: SavedState;
@@ -102,12 +104,16 @@ export class ClusterMember implements ClusterBackend {
     const groupOf = (number: number): Group | undefined => this.#groupOf(number);
     const ask = (to: number, asked: Asked): Promise<bigint> => this.#ask(to, asked);
     const limits = options.checkpoints;
-    this.#checkpoints = new Checkpoints({ state, raftLog, groupOf, limits });
+    const ended = (): void => this.pacing.admitWaiting();
+    const checkpoints = new Checkpoints({ state, raftLog, groupOf, limits, ended });
+    this.#checkpoints = checkpoints;
+    this.pacing = new Pacing({ ...options, state, checkpoints });
     const applied = (): void => {
       this.#checkpoints.consider(options.failed);
       this.levels.consider();
     };
     const parts = { ...options, memberId, raftLog, state, applied, groupOf, ask };
+    const upkeep = { ...parts, table, checkpoints, pacing: this.pacing };
     const first = new Group({
       ...parts,
       number: firstGroup,
@@ -125,17 +131,11 @@ export class ClusterMember implements ClusterBackend {
       send: (group, messages) => this.#traffic.send(group, messages),
       grown: () => this.#applier.goOn(),
     });
-    this.#applier = new Applier({ ...parts, first, others: this.#others });
-    this.#exchange = new StateExchange({
-      ...parts,
-      table,
-      checkpoints: this.#checkpoints,
-      groups: this.#others,
-      applier: this.#applier,
-    });
+    this.#applier = new Applier({ ...upkeep, first, others: this.#others });
+    this.#exchange = new StateExchange({ ...upkeep, groups: this.#others, applier: this.#applier });
     this.levels = new MemberLevels({ ...parts, group: first });
     this.#duties = new LeaderDuties({ group: first, state, clock });
-    this.#reclaimer = new Reclaimer({ ...parts, table, checkpoints: this.#checkpoints });
+    this.#reclaimer = new Reclaimer(upkeep);
     this.#space = new SpaceWatch({ ...options, group: first, state, reclaimer: this.#reclaimer });
     this.partitions = new PartitionCoordinator({ ...parts, first });
     this.#held = new BlockedWrites({ clock, machine: () => state.machine });
@@ -217,6 +217,7 @@ export class ClusterMember implements ClusterBackend {
   async #halt(): Promise<void> {
     this.#questions.close();
     this.#held.close();
+    this.pacing.close();
     this.#applier.close();
     await Promise.all([this.#group.close(), this.#others.close(), this.#reclaimer.close()]);
   }
@@ -246,6 +247,7 @@ export class ClusterMember implements ClusterBackend {
   async readBarrier(read: Parameters<ClusterBackend["readBarrier"]>[0] = {}): Promise<void> {
     const { outOfService } = this;
     if (outOfService !== undefined) throw outOfService;
+    this.pacing.noteClient();
     await this.#group.read();
     if (this.machine.across.mayBlockReads) await this.#held.followed(read);
   }
@@ -361,6 +363,7 @@ export class ClusterMember implements ClusterBackend {
     this.#reclaimer.tick();
     this.#space.tick();
     this.#held.tick();
+    this.pacing.tick();
     this.#follower?.tick();
   }
 

@@ -11,6 +11,7 @@ import {
 const unsavedBytesMin = 8 * 1024;
 /** The pages that one write ahead of a checkpoint takes from each store. */
 const aheadBytesMax = 4 * 1024 * 1024;
+const nearlyShare = 0.7;
 
 export class MachineStorage {
   readonly cache: PageCache;
@@ -51,14 +52,24 @@ export class MachineStorage {
 
   /** Whether entries should wait until `takeAhead` or a checkpoint has freed memory. */
   get isBacklogged(): boolean {
-    let blockBytes = 0;
-    for (const { blocks } of this.#stores) blockBytes += blocks.freshBytes;
-    return blockBytes > Math.max(unsavedBytesMin, this.cache.bytesMax / 8) || this.#hasTooManyPages;
+    return this.#blocksShare > 1 || this.#pagesShare > 1;
   }
 
-  get #hasTooManyPages(): boolean {
+  get isNearlyBacklogged(): boolean {
+    return Math.max(this.#blocksShare, this.#pagesShare) > nearlyShare;
+  }
+
+  /** The share of their limit that unsaved blocks take. */
+  get #blocksShare(): number {
+    let bytes = 0;
+    for (const { blocks } of this.#stores) bytes += blocks.freshBytes;
+    return bytes / Math.max(unsavedBytesMin, this.cache.bytesMax / 8);
+  }
+
+  get #pagesShare(): number {
     const { bytesMax, dirtyBytes, savingBytes } = this.cache;
-    return dirtyBytes > 0 && dirtyBytes + savingBytes > Math.max(2 * unsavedBytesMin, bytesMax);
+    if (dirtyBytes === 0) return 0;
+    return (dirtyBytes + savingBytes) / Math.max(2 * unsavedBytesMin, bytesMax);
   }
 
   /** During a load: the index so far, so that the next load resumes from there. */
@@ -71,7 +82,7 @@ export class MachineStorage {
    * Releases of the first feature level would take such blocks for saved state.
    */
   takeAhead({ hasBlocks }: { readonly hasBlocks: boolean }): UnsavedIndex {
-    const bytesMax = this.#hasTooManyPages ? aheadBytesMax : 0;
+    const bytesMax = this.#pagesShare > 1 ? aheadBytesMax : 0;
     const taken = this.#stores.map((store) => store.takeAhead({ bytesMax, hasBlocks }));
     const { writes, saved } = joinUnsaved(taken);
     return { ahead: writes, writes: [], saved };

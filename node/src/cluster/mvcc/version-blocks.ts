@@ -51,10 +51,10 @@ const blockBytes = 4096;
 const revisionBlockBytes = 8 * 1024;
 const slabBytes = 256 * 1024;
 /**
- * A shrunk block's weight toward the next checkpoint. All are written in one batch, which must stay
- * small; but the longer they wait, the fewer are written twice.
+ * A shrunk block's weight toward the next checkpoint. All are written in one batch, whose sync
+ * delays the log's, so each counts as a full one.
  */
-const shrunkBytes = 2048;
+const shrunkBytes = revisionBlockBytes;
 
 export class VersionBlocks {
   /** The block that took the last version. */

@@ -3,7 +3,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { memberIdOf, peerUrl } from "#cluster/machine";
 import type { Outcome } from "#cluster/mvcc";
 import { openMember, type ClusterMember, type SpaceLimits } from "#cluster/drivers";
-import type { Table } from "#ports";
+import type { Table, TableWrite } from "#ports";
 import { SimMachines } from "../../../../testnet/src/simulator/cluster/sim-machines.ts";
 import { SimWorld, type SimPorts } from "../../../../testnet/src/simulator/ports/index.ts";
 
@@ -29,6 +29,7 @@ export class ACluster {
   readonly tableStalls = new Map<string, Promise<void>>();
   /** While one is set, every such call to a table fails with it. */
   tableErrors: { readonly read?: Error; readonly write?: Error } = {};
+  tableWritten: ((batch: readonly TableWrite[]) => void) | undefined;
   /** Called for each member before it starts. */
   opened: ((name: string, ports: SimPorts) => void) | undefined;
 
@@ -84,6 +85,7 @@ export class ACluster {
     };
     table.write = (batch) => {
       if (this.tableErrors.write !== undefined) return Promise.reject(this.tableErrors.write);
+      this.tableWritten?.(batch);
       const wait = tableWriteMs > 0 ? this.sleep(tableWriteMs) : this.tableStalls.get(name);
       return wait === undefined ? write(batch) : wait.then(() => write(batch));
     };

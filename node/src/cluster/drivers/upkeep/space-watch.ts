@@ -5,10 +5,10 @@
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType } from "#cluster/mvcc";
 import type { Clock, Log } from "#ports";
-import { asClusterError } from "./as-cluster-error.ts";
-import type { Group } from "./group.ts";
+import { asClusterError } from "../as-cluster-error.ts";
+import type { Group } from "../group.ts";
 import type { Reclaimer } from "./reclaimer.ts";
-import type { SavedState } from "./saved-state.ts";
+import type { SavedState } from "../saved-state.ts";
 
 const everyMs = 5_000;
 const freeBytesMin = 512 * 1024 * 1024;

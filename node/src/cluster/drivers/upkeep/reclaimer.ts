@@ -3,23 +3,27 @@
  * disk when an operator defragments. Each member does so on its own, without the log.
  */
 import { ClusterError } from "#cluster/mvcc";
-import type { Timers } from "#ports";
+import type { Clock } from "#ports";
 import type { GroupTable } from "#cluster/stores";
-import type { Checkpoints } from "./checkpoints.ts";
-import { clusterLimits } from "./limits.ts";
-import type { SavedState } from "./saved-state.ts";
+import type { Checkpoints } from "../checkpoints.ts";
+import { clusterLimits } from "../limits.ts";
+import type { SavedState } from "../saved-state.ts";
+import { pacingLimits, type Pacing } from "./pacing.ts";
 
 interface Parts {
   readonly state: SavedState;
   readonly table: GroupTable;
   readonly checkpoints: Checkpoints;
-  readonly timers: Timers;
+  readonly clock: Clock;
+  readonly pacing: Pacing;
   readonly freeBytes?: () => Promise<number>;
   readonly failed: (error: unknown) => void;
 }
 
 /** Extra disk space for the write buffer, which the engine flushes before it compacts. */
 const spareBytes = 64 * 1024 * 1024;
+
+const cleanedPerStep = 100;
 
 export class Reclaimer {
   readonly #parts: Parts;
@@ -77,14 +81,26 @@ export class Reclaimer {
   }
 
   async #clean(): Promise<void> {
-    const { state, checkpoints, timers, failed } = this.#parts;
-    while (this.#isDue) {
+    const { checkpoints, clock, pacing, failed } = this.#parts;
+    for (let workedMs = 0; this.#isDue;) {
       // Yield first, so that responses to this turn's entries can pin the versions they read.
-      await timers.pause();
-      const hasMore = state.change(() => state.machine.clean(clusterLimits.cleanedPerTurn));
+      await pacing.rest(workedMs);
+      const startMs = clock.monotonicMs();
+      const hasMore = this.#cleanUntil(startMs + pacingLimits.cleaningMsMax);
+      workedMs = clock.monotonicMs() - startMs;
       if (hasMore) checkpoints.consider(failed);
       else await checkpoints.flush();
-      if (checkpoints.isBehind) await checkpoints.idle();
+      if (checkpoints.isBehind || pacing.hasClients) await checkpoints.idle();
     }
+  }
+
+  /** Returns false when done. */
+  #cleanUntil(endMs: number): boolean {
+    const { state, clock } = this.#parts;
+    for (let left = clusterLimits.cleanedPerTurn; left > 0; left -= cleanedPerStep) {
+      if (!state.change(() => state.machine.clean(cleanedPerStep))) return false;
+      if (clock.monotonicMs() >= endMs) break;
+    }
+    return true;
   }
 }

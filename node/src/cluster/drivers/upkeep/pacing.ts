@@ -1,0 +1,151 @@
+/**
+ * Makes bulk ingest and cleaning give way to other clients. Entries are applied in order, so a put
+ * waits for every batch that was proposed before it: the queue must form here, and not in the log.
+ */
+import type { Work } from "@pyralog/chain/base";
+import { etcd } from "@pyralog/chain/codec";
+import type { Clock, Timers } from "#ports";
+import type { Checkpoints } from "../checkpoints.ts";
+import type { SavedState } from "../saved-state.ts";
+
+export const pacingLimits = Object.freeze({
+  /** The estimated time to apply the batches in flight: with other clients, and without. */
+  bulkMsMax: 20,
+  bulkAloneMsMax: 200,
+  /** The lowest estimate, since the next batch may miss the cache where the last one did not. */
+  putMicrosMin: 10,
+  /** A client counts as present for so many ticks after its last request. */
+  presenceTicks: 20,
+  /** Batches that wait so long for something else, like a lock, stop counting as in flight. */
+  stuckTicks: 5,
+  /** Cleaning runs for this long at a time. With clients, it then rests for as long. */
+  cleaningMsMax: 3,
+});
+
+interface Parts {
+  readonly clock: Clock;
+  readonly timers: Timers;
+  readonly state: Pick<SavedState, "applying">;
+  readonly checkpoints: Pick<Checkpoints, "isSavingBehind">;
+}
+
+interface Batch {
+  readonly puts: number;
+  readonly admit: () => void;
+}
+
+const putMsMin = pacingLimits.putMicrosMin / 1000;
+
+export class Pacing {
+  readonly #parts: Parts;
+  readonly #waiting: Batch[] = [];
+  readonly #inFlight = new Set<Batch>();
+  #putsInFlight = 0;
+  /** A slow start, since a new load is not measured yet: each finished batch allows one more. */
+  #batchesMax = 1;
+  /** Rises at once and falls slowly. */
+  #putMs = putMsMin;
+  /** Waits for the table since the last batch, which count toward the next. */
+  #stalledMs = 0;
+  #quietTicks: number = pacingLimits.presenceTicks;
+  #stuckTicks = 0;
+  #isClosed = false;
+
+  constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  get hasClients(): boolean {
+    return this.#quietTicks < pacingLimits.presenceTicks;
+  }
+
+  noteClient(): void {
+    this.#quietTicks = 0;
+  }
+
+  /** Observes the work of applying a request, from any member. */
+  observed<Value>(request: etcd.InternalRaftRequest, work: Work<Value>): Work<Value> {
+    const { bulkBatch, put, txn, deleteRange } = request;
+    if (bulkBatch !== undefined) return this.#timed(etcd.PackedBatch.from(bulkBatch).count, work);
+    if ((put ?? txn ?? deleteRange) !== undefined) this.noteClient();
+    return work;
+  }
+
+  /** Observes a wait of the entries for the table. */
+  async stalled(wait: Promise<void>): Promise<void> {
+    const startMs = this.#parts.clock.monotonicMs();
+    await wait;
+    this.#stalledMs += this.#parts.clock.monotonicMs() - startMs;
+  }
+
+  *#timed<Value>(puts: number, work: Work<Value>): Work<Value> {
+    const { clock } = this.#parts;
+    const startMs = clock.monotonicMs() - this.#stalledMs;
+    const value = yield* work;
+    this.#stalledMs = 0;
+    const putMs = (clock.monotonicMs() - startMs) / Math.max(1, puts);
+    this.#putMs = Math.max(putMsMin, putMs, (this.#putMs + putMs) / 2);
+    return value;
+  }
+
+  /** Calls `propose` once there is room for a batch of so many puts, in the order of the calls. */
+  async admit<Value>(puts: number, propose: () => Promise<Value>): Promise<Value> {
+    const batch = await new Promise<Batch>((resolve) => {
+      const waiting: Batch = { puts, admit: () => resolve(waiting) };
+      this.#waiting.push(waiting);
+      this.admitWaiting();
+    });
+    try {
+      return await propose();
+    } finally {
+      if (this.#inFlight.delete(batch)) this.#putsInFlight -= puts;
+      this.#stuckTicks = 0;
+      this.#batchesMax++;
+      this.admitWaiting();
+    }
+  }
+
+  /** Call when a checkpoint has ended. */
+  admitWaiting(): void {
+    for (let [next] = this.#waiting; next !== undefined; [next] = this.#waiting) {
+      if (!this.#isClosed && !this.#hasRoom(next)) return;
+      this.#waiting.shift();
+      this.#inFlight.add(next);
+      this.#putsInFlight += next.puts;
+      next.admit();
+    }
+  }
+
+  #hasRoom({ puts }: Batch): boolean {
+    if (this.#parts.checkpoints.isSavingBehind) return false;
+    if (this.#inFlight.size >= this.#batchesMax) return false;
+    const msMax = this.hasClients ? pacingLimits.bulkMsMax : pacingLimits.bulkAloneMsMax;
+    return this.#inFlight.size === 0 || (this.#putsInFlight + puts) * this.#putMs <= msMax;
+  }
+
+  /** Call between turns of background work, with the time that the last one took. */
+  rest(workedMs: number): Promise<void> {
+    const { timers } = this.#parts;
+    if (!this.hasClients || workedMs < 1) return timers.pause();
+    return new Promise((resolve) => timers.after(workedMs, resolve));
+  }
+
+  tick(): void {
+    this.#quietTicks++;
+    if (this.#inFlight.size + this.#waiting.length === 0) this.#batchesMax = 1;
+    const isStuck = this.#inFlight.size > 0 && this.#parts.state.applying === undefined;
+    this.#stuckTicks = isStuck ? this.#stuckTicks + 1 : 0;
+    if (this.#stuckTicks >= pacingLimits.stuckTicks) {
+      this.#inFlight.clear();
+      this.#putsInFlight = 0;
+      this.#stuckTicks = 0;
+    }
+    this.admitWaiting();
+  }
+
+  /** Admits every batch from now on; the stopped member refuses them. */
+  close(): void {
+    this.#isClosed = true;
+    this.admitWaiting();
+  }
+}
