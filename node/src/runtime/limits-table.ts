@@ -40,6 +40,7 @@ import { etcdLimits } from "#api/etcd";
 import { memberWireLimits, peerNetworkLimits, wireLimitsDefault, type WireLimits } from "#io";
 import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
+import { sharedLeaseLimits } from "#cluster/shards";
 import { tableLimits } from "#cluster/columns";
 import { sqlLimits } from "#sql";
 import { storageLimits } from "#storage";
@@ -89,6 +90,7 @@ const defaults = {
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
   "node/cluster/shards/moves": moveLimits,
+  "node/cluster/shards/leases": sharedLeaseLimits,
   "node/federation/replication": linkLimits,
   "node/federation/replication, reads": shardReadLimits,
   "node/api/etcd": etcdLimits,

@@ -31,6 +31,7 @@ import { ChainError, type Facts } from "@pyralog/chain/base";
  * - `ATOMICITY`: a transaction across clusters happens in all of them, once, or in none.
  * - `RESURRECTED`: a replicated key or element must not reappear after its deletion.
  * - `KEY_FIELDS`: a move changes no version and no order of revisions, and reuses no revision.
+ * - `LEASE`: a lease ends no sooner than promised, and all its keys go with it at one revision.
  */
 export type Invariant =
   | "AGREEMENT"
@@ -59,6 +60,7 @@ export type Invariant =
   | "MEMBER_FAILED"
   | "RESURRECTED"
   | "KEY_FIELDS"
+  | "LEASE"
   | "ATOMICITY";
 
 export class Violation extends ChainError<Invariant> {}

@@ -24,6 +24,7 @@ export {
 export {
   drawReplicationOptions,
   runReplicationSeed,
+  runLeasesSeed,
   runShardsSeed,
   type FixedReplicationOptions,
 } from "./cluster/replication/index.ts";

@@ -143,7 +143,7 @@ export class LoneCluster implements ClusterBackend {
 
   #expire(): void {
     for (const id of this.#clock.expired(performance.now())) {
-      void this.propose({ leaseRevoke: { id } });
+      void this.propose({ leaseRevoke: { id }, decidedAt: this.#index });
     }
   }
 }

@@ -176,6 +176,8 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   decidedAt: safeUint64(10020),
   /** The proposer's wall clock, in a cluster that has replicated prefixes; otherwise zero. */
   proposedAtMs: safeUint64(10021),
+  /** With `bulkBatch`, on unified shards: another shard has written the batch before it. */
+  isNextBatch: bool(10045),
   /** On a shard, from feature level 2: the revision is first raised to this one. */
   revisionFloor: safeUint64(10030),
   /** On a unified shard: a command for one part of its state, which encodes the body. */

@@ -7,7 +7,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { checkRequestBytes, ClusterError, type Outcome } from "#cluster/mvcc";
 import { nobody, type Identity } from "#cluster/auth";
 import type { ClusterBackend } from "#cluster/machine";
-import type { Replicator } from "#federation/replication";
+import type { Replicator, ShardLeases } from "#federation/replication";
 import type { Caller } from "#api/grpc";
 import { inTime } from "./request-timeout.ts";
 import { etcdLimits as limits } from "./limits.ts";
@@ -36,7 +36,7 @@ export class ClusterHandler {
     this.replicator = replicator;
     this.backend = backend;
     this.nowSecond = nowSecond;
-    this.#tokens = new TokenRenewals(backend);
+    this.#tokens = new TokenRenewals(backend, (used) => replicator?.sharding.users.report(used));
   }
 
   identityOf(caller: Credentials): Identity {
@@ -67,9 +67,22 @@ export class ClusterHandler {
     return !this.renewToken(caller) || this.identityOf(caller).username === "";
   }
 
+  /** Learns of a token that another member, or another shard, has issued or renewed. */
+  async catchUp(caller: Credentials): Promise<void> {
+    await this.readBarrier();
+    const token = this.renewToken(caller) ? undefined : tokenOf(caller);
+    if (token !== undefined) await this.replicator?.sharding.users.learn(token);
+  }
+
+  /** Set in a cluster of unified shards, where a lease may be any shard's. */
+  get shardLeases(): ShardLeases | undefined {
+    const { isUnified } = this.backend.machine.replicas.routes.shards;
+    return isUnified ? this.replicator?.sharding.leases : undefined;
+  }
+
   /** As `assertKnown`, but catches up first, in case of a new token or disabled auth. */
   async requireUser(caller: Caller): Promise<void> {
-    if (this.isAnonymous(caller) && this.backend.status().leader !== 0n) await this.readBarrier();
+    if (this.isAnonymous(caller) && this.backend.status().leader !== 0n) await this.catchUp(caller);
     this.assertKnown(caller);
   }
 
@@ -112,7 +125,7 @@ export class ClusterHandler {
     refuse(checkRequestBytes(caller.requestBytes + limits.requestFrameBytes));
     if (this.isAnonymous(caller)) {
       // Check first, so that a request that would be refused stays out of the log.
-      await this.readBarrier();
+      await this.catchUp(caller);
       this.assertPermitted(request, caller);
     }
     const header = { id: 0n, ...this.identityOf(caller) };

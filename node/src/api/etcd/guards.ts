@@ -75,8 +75,7 @@ function checked(
     const { isLearner, leader } = handler.backend.status();
     if (isLearner && !learnerPaths.has(path)) throw new ClusterError("LEARNER_UNSUPPORTED");
     if (leader === 0n && wantsLeader(caller)) throw new ClusterError("NO_LEADER");
-    // Another member may have issued or renewed the token a moment ago.
-    return handler.renewToken(caller) ? undefined : handler.readBarrier();
+    return handler.renewToken(caller) ? undefined : handler.catchUp(caller);
   };
   if (method.kind === "unary") {
     return {

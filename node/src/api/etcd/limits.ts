@@ -30,6 +30,8 @@ export const etcdLimits = {
   watchProgressMs: 600_000,
   /** Keys cleaned per event loop turn while a client waits for a compaction. */
   keysCleanedPerTurn: 1000,
+  /** Renewals of one keep-alive stream that run at once, on shards. */
+  renewalsMax: 1024,
   /** Messages of one bulk stream that wait for their answer, and their bytes. */
   bulkBatchesMax: 256,
   bulkBytesMax: 4 * 1024 * 1024,

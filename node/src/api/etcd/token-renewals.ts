@@ -10,12 +10,15 @@ import { inTime } from "./request-timeout.ts";
 
 export class TokenRenewals {
   readonly #backend: ClusterBackend;
+  readonly #report: (tokens: readonly string[]) => void;
   /** Uncommitted token uses. Bounded, because only valid tokens are added. */
   readonly #pending = new Map<string, number>();
   #isProposing = false;
   #hasNewUses = false;
 
-  constructor(backend: ClusterBackend) {
+  /** `report` gets each batch of tokens that are in use. */
+  constructor(backend: ClusterBackend, report: (tokens: readonly string[]) => void) {
+    this.#report = report;
     this.#backend = backend;
   }
 
@@ -39,6 +42,7 @@ export class TokenRenewals {
     while (this.#hasNewUses) {
       this.#hasNewUses = false;
       const uses = [...this.#pending].map(([token, second]) => ({ token, second }));
+      this.#report(uses.map(({ token }) => token));
       try {
         await inTime(this.#backend.propose({ authTokensUsed: { uses } }));
       } catch (error) {

@@ -82,7 +82,6 @@ async function othersGone(
   { request, caller }: Asked<{ readonly name: Uint8Array; readonly before: bigint }>,
 ): Promise<void> {
   for (;;) {
-    const { machine } = handler.backend;
     const range = {
       ...etcd.rangeRequestWire.empty(),
       ...keysUnder(request.name),
@@ -90,9 +89,7 @@ async function othersGone(
       sortOrder: etcd.sortOrder.descend,
       maxCreateRevision: request.before - 1n,
     };
-    handler.assertAllowed({ range }, caller);
-    const { revision } = machine;
-    const other = machine.first(range);
+    const { kv: other, revision } = await firstOf(handler, { request: range, caller });
     if (other === undefined) return;
     const filters = [etcd.watchFilter.noput];
     const deletion = { key: other.key, filters, startRevision: BigInt(revision + 1) };
@@ -101,12 +98,30 @@ async function othersGone(
 }
 
 /** Undefined if the key was deleted meanwhile, even if its lease id was granted again. */
-export function keyOfTurn(
+export async function keyOfTurn(
   handler: ClusterHandler,
-  { key, revision }: Turn,
-): etcd.KeyValue | undefined {
-  const own = handler.backend.machine.first({ ...etcd.rangeRequestWire.empty(), key });
-  return own?.createRevision === revision ? own : undefined;
+  { request: { key, revision }, caller }: Asked<Turn>,
+): Promise<etcd.KeyValue | undefined> {
+  const request = { ...etcd.rangeRequestWire.empty(), key };
+  const { kv } = await firstOf(handler, { request, caller });
+  return kv?.createRevision === revision ? kv : undefined;
+}
+
+/** The first key that the range matches, on whichever shard, and the revision of that read. */
+export async function firstOf(
+  handler: ClusterHandler,
+  { request, caller }: Asked<etcd.RangeRequest>,
+): Promise<{ readonly kv: etcd.KeyValue | undefined; readonly revision: number }> {
+  const range = { ...request, limit: 1n };
+  const { replicator, backend } = handler;
+  const isElsewhere = replicator?.isUnified({ range }) === true && replicator.isRemote({ range });
+  const encoded = isElsewhere ? await handler.readRemote({ range }, caller) : undefined;
+  if (encoded !== undefined) {
+    const { kvs, header } = etcd.rangeResponseWire.decode(encoded);
+    return { kv: kvs[0], revision: Number(header?.revision) };
+  }
+  handler.assertAllowed({ range }, caller);
+  return { kv: backend.machine.first(range), revision: backend.machine.revision };
 }
 
 /** Deletes the key only if it is unchanged: the lease may have expired and been reused. */
@@ -125,23 +140,33 @@ export function createdAt(key: Uint8Array, createRevision: bigint): etcd.Compare
   return { ...etcd.compareWire.empty(), key, target, createRevision, rangeEnd: emptyBytes };
 }
 
-/** Resolves with the first event of a watch. @throws GrpcError once the caller is gone. */
-export function changed(
-  handler: ClusterHandler,
-  { request, caller }: Asked<Partial<etcd.WatchCreateRequest>>,
+/**
+ * Resolves with the first event of a watch, or sooner if the keys must be read again.
+ * @throws GrpcError once the caller is gone
+ */
+export async function changed(
+  { replicator, backend }: ClusterHandler,
+  { request, caller: { signal } }: Asked<Partial<etcd.WatchCreateRequest>>,
 ): Promise<void> {
-  const { signal } = caller;
-  return new Promise((resolve, reject) => {
-    const look = (): void => {
-      if (watcher.take(1) === undefined && !signal.aborted) return;
-      watcher.cancel();
-      signal.removeEventListener("abort", look);
-      if (signal.aborted) reject(signal.reason);
-      else resolve();
-    };
-    const whole = { ...etcd.watchCreateRequestWire.empty(), ...request };
-    const watcher = handler.backend.machine.watch(whole, look);
-    signal.addEventListener("abort", look, { once: true });
-    look();
-  });
+  const whole = { ...etcd.watchCreateRequestWire.empty(), ...request };
+  const range = { ...etcd.rangeRequestWire.empty(), key: whole.key, rangeEnd: whole.rangeEnd };
+  const isUnified = (): boolean => replicator?.isUnified({ range }) === true;
+  const reads = isUnified() ? replicator?.sharding.reads : undefined;
+  let woken = Promise.withResolvers<void>();
+  const wake = (): void => woken.resolve();
+  const watcher =
+    reads === undefined ? backend.machine.watch(whole, wake) : await reads.watch(whole, wake);
+  signal.addEventListener("abort", wake);
+  try {
+    // A watch from before the shards were unified would not follow its keys.
+    while (isUnified() === (reads !== undefined)) {
+      signal.throwIfAborted();
+      woken = Promise.withResolvers();
+      if (watcher.take(1) !== undefined) return;
+      await woken.promise;
+    }
+  } finally {
+    watcher.cancel();
+    signal.removeEventListener("abort", wake);
+  }
 }

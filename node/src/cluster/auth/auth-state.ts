@@ -8,6 +8,7 @@ import type { MachineStore } from "#cluster/mvcc";
 
 const enabledName = "auth/enabled";
 const revisionName = "auth/revision";
+const epochName = "auth/epoch";
 const userPrefix = "auth/user/";
 const rolePrefix = "auth/role/";
 const tokenPrefix = "auth/token/";
@@ -40,6 +41,16 @@ export class AuthState {
 
   raiseRevision(): void {
     this.#store.set(revisionName, bytesFromText(String(this.revision + 1n)));
+  }
+
+  /** Changes when authentication is disabled, so that a shard that missed it ends its tokens too. */
+  get epoch(): number {
+    const stored = this.#store.get(epochName);
+    return stored === undefined ? 0 : Number(textFromBytes(stored));
+  }
+
+  set epoch(epoch: number) {
+    if (epoch !== this.epoch) this.#store.set(epochName, bytesFromText(String(epoch)));
   }
 
   user(name: string): etcd.User | undefined {

@@ -2,9 +2,23 @@
  * A cluster's users, roles and tokens, changed only by its log. Passwords are hashed and tokens
  * generated before a request enters the log, so nothing here is random or slow.
  */
-import { ok, refused, textFromBytes, type Result } from "@pyralog/chain/base";
+import {
+  emptyBytes,
+  hexFromBytes,
+  ok,
+  refused,
+  textFromBytes,
+  type Result,
+} from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { ClusterError, type AuthResponse, type MachineStore, type LeaseKeys } from "#cluster/mvcc";
+import { sha256 } from "@pyralog/chain/crypto";
+import {
+  ClusterError,
+  featureLevel,
+  type AuthResponse,
+  type MachineStore,
+  type LeaseKeys,
+} from "#cluster/mvcc";
 import { Access, nobody, type Identity } from "./access.ts";
 import { AuthState, root } from "./auth-state.ts";
 import { encodeUsers, replaceUsers } from "./copy-users.ts";
@@ -19,8 +33,10 @@ export class Auth {
   /** For reads, which do not go through the log. */
   readonly access: Access;
   readonly #state: AuthState;
+  readonly #level: () => number;
 
-  constructor(store: MachineStore) {
+  constructor(store: MachineStore, level: () => number) {
+    this.#level = level;
     this.#state = new AuthState(store);
     this.access = new Access(this.#state);
   }
@@ -47,9 +63,15 @@ export class Auth {
     return user === undefined ? undefined : { user, usedSecond: usedSecondOf(this.#state, token) };
   }
 
-  /** Encodes users, roles and the enabled flag, for `replace` on another shard. */
-  snapshot(): Uint8Array {
-    return encodeUsers(this.#state);
+  /** Equal on two shards only if both have the same password for the user, and the same epoch. */
+  stampOf(name: string): string {
+    const hashed = this.#state.user(name)?.password ?? emptyBytes;
+    return `${this.#state.epoch}.${hexFromBytes(sha256(hashed))}`;
+  }
+
+  /** Encodes users and roles for `replace` on another shard. A first-level one keeps no epoch. */
+  snapshot({ hasEpoch }: { readonly hasEpoch: boolean }): Uint8Array {
+    return encodeUsers(this.#state, hasEpoch ? this.#state.epoch : 0);
   }
 
   replace(snapshot: Uint8Array): void {
@@ -72,7 +94,7 @@ export class Auth {
   /** Applies one of the `auth*` requests. */
   apply(request: etcd.InternalRaftRequest): Answer {
     const { authenticate, authTokensUsed } = request;
-    if (authenticate !== undefined) return this.#authenticate(authenticate);
+    if (authenticate !== undefined) return this.#authenticate(authenticate, authTokensUsed);
     if (authTokensUsed === undefined) return this.#applyAs(request.header ?? nobody, request);
     renewTokens(this.#state, authTokensUsed);
     return ok(done);
@@ -130,6 +152,7 @@ export class Auth {
     }
     if (!state.isEnabled) return ok(done);
     state.isEnabled = false;
+    if (this.#level() >= featureLevel.recovery) state.epoch = Number(state.revision);
     for (const { token } of state.tokens()) state.deleteToken(token);
     state.raiseRevision();
     return ok(done);
@@ -144,14 +167,24 @@ export class Auth {
     return ok(done);
   }
 
-  /** The proposer has already checked the password. */
-  #authenticate({ name, simpleToken }: etcd.InternalAuthenticateRequest): Answer {
+  /**
+   * The proposer has already checked the password. A token that another shard issued comes with
+   * its last use, and with that shard's `stampOf` the user in place of a password.
+   */
+  #authenticate(
+    { name, password: stamp, simpleToken }: etcd.InternalAuthenticateRequest,
+    used: etcd.TokensUsed | undefined,
+  ): Answer {
     if (!this.#state.isEnabled) return refused(new ClusterError("AUTH_NOT_ENABLED"));
     const issued = issuedSecondOf(simpleToken);
     if (issued === undefined || this.hashedPasswordOf(name) === undefined) {
       return refused(new ClusterError("AUTH_FAILED"));
     }
+    if (used !== undefined && stamp !== this.stampOf(name)) {
+      return refused(new ClusterError("AUTH_TOKEN_INVALID"));
+    }
     this.#state.putToken(simpleToken, name);
+    if (used !== undefined) renewTokens(this.#state, used);
     removeOldTokens(this.#state, issued);
     return ok({ ...done, token: simpleToken });
   }

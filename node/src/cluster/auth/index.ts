@@ -4,4 +4,4 @@
 export { nobody, type Identity } from "./access.ts";
 export { Auth } from "./auth.ts";
 export { checkLeaseKeys, checkTxnAccess, type KeyAccess } from "./request-access.ts";
-export { tokenLimits } from "./tokens.ts";
+export { issuedSecondOf, tokenLimits } from "./tokens.ts";

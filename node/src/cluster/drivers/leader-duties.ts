@@ -142,6 +142,7 @@ export class LeaderDuties {
     if (this.#state.machine.leases.get(lease) === undefined) return 0n;
     const answer = await this.#end(lease);
     if (answer.kind === "refused" && answer.error.code !== "LEASE_NOT_FOUND") throw answer.error;
+    if (this.#state.machine.leases.expired.has(lease)) throw new ClusterError("LEASE_SHARED");
     return 0n;
   }
 

@@ -11,7 +11,8 @@ export type {
   MembersChanged,
   PartitionControl,
 } from "./backend.ts";
-export { bulkLimits, checkBulkBatch } from "./bulk-writes.ts";
+export { bulkLimits } from "#cluster/shards";
+export { checkBulkBatch } from "./bulk-writes.ts";
 export { restoredNote } from "./cross-cluster/backlog.ts";
 export { checkPartRequest, type Evaluation } from "./cross-cluster/check-part.ts";
 export type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";

@@ -1,17 +1,23 @@
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, deleteKey, keysPerStep, type Answer, type Keyspace } from "#cluster/mvcc";
+import type { ShardMachine } from "#cluster/shards";
+import type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 
 type Request = etcd.InternalRaftRequest;
 
+interface Neighbours {
+  readonly across: Pick<CrossClusterState, "isHeld">;
+  readonly shards: Pick<ShardMachine, "leases">;
+}
+
 export class LeaseRequests {
   readonly #keyspace: Keyspace;
-  readonly #isHeld: (key: string) => boolean;
+  readonly #machine: Neighbours;
 
-  /** `isHeld` tells whether a cross-cluster transaction locks a key. */
-  constructor(keyspace: Keyspace, isHeld: (key: string) => boolean) {
+  constructor(keyspace: Keyspace, machine: Neighbours) {
     this.#keyspace = keyspace;
-    this.#isHeld = isHeld;
+    this.#machine = machine;
   }
 
   /** Undefined for a request that is neither a grant nor a checkpoint. */
@@ -28,19 +34,30 @@ export class LeaseRequests {
   }
 
   /**
-   * Deletes the lease's keys in one revision; locked keys are deleted once unlocked.
+   * Deletes the lease's keys in one revision; locked keys are deleted once unlocked. The expiry of
+   * a lease that other shards have is only recorded, for a two-phase commit to follow.
    * @yields between batches of keys
    */
   *revoke(id: bigint, request: Request): Work<Result<Answer, ClusterError>> {
     const { leases, versions } = this.#keyspace;
-    if (leases.get(id) === undefined || this.#isGrantedSince(id, request)) {
+    const lease = leases.get(id);
+    if (lease === undefined || this.#isGrantedSince(id, request)) {
       return refused(new ClusterError("LEASE_NOT_FOUND"));
     }
+    if (lease.sharing !== undefined) {
+      if (request.decidedAt === 0 || leases.copies.has(id)) {
+        return refused(new ClusterError("LEASE_SHARED"));
+      }
+      leases.share(lease, { isExpired: true });
+      return ok({ kind: "nothing" });
+    }
+    const error = this.#machine.shards.leases.checkSettled(id);
+    if (error !== undefined) return refused(error);
     let count = 0;
     for (const key of leases.keysOf(id)) {
       if (++count % keysPerStep === 0) yield;
       const history = versions.history(key);
-      const isFree = !this.#isHeld(key);
+      const isFree = !this.#machine.across.isHeld(key);
       if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
     }
     leases.revoke(id);

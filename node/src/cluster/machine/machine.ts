@@ -47,7 +47,7 @@ import { Auth } from "#cluster/auth";
 import { Replicas } from "#cluster/replicas";
 import { ShardMachine } from "#cluster/shards";
 import { Tables } from "#cluster/tables";
-import { BulkWrites } from "./bulk-writes.ts";
+import { applyBatch } from "./bulk-writes.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
 import { Features } from "./features.ts";
 import { LeaseRequests } from "./lease-requests.ts";
@@ -97,7 +97,6 @@ export class KeyValueMachine {
   readonly reads: SnapshotReads;
   readonly storage: MachineStorage;
   readonly tables: Tables;
-  readonly #bulk: BulkWrites;
   readonly #leasing: LeaseRequests;
   readonly #versions: Versions;
   readonly #notes = new Notes();
@@ -124,13 +123,12 @@ export class KeyValueMachine {
     this.identity = new ClusterIdentity(this.#notes);
     this.#keyspace = { versions: this.#versions, leases: this.leases };
     this.reads = new SnapshotReads(this.#keyspace);
-    this.#bulk = new BulkWrites({ store: this.#notes, keyspace: this.#keyspace });
-    this.auth = new Auth(this.#notes);
     this.tables = new Tables({ store: this.#notes, map: this.#map, versions: this.#versions });
+    this.auth = new Auth(this.#notes, level);
     const keyspace = this.#keyspace;
     const shared = { store: this.#notes, keyspace, endRevision: () => this.#endRevision() };
     this.across = createAcross({ ...shared, machine: this, external: external?.(keyspace) });
-    this.#leasing = new LeaseRequests(this.#keyspace, (key) => this.across.isHeld(key));
+    this.#leasing = new LeaseRequests(keyspace, this);
     const host = {
       ...shared,
       refusalOf: (request: Partial<Request>) => this.#refusalOf(whole(request)),
@@ -352,7 +350,8 @@ export class KeyValueMachine {
     if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
     if (txn !== undefined) return yield* this.#transact(txn);
     if (leaseRevoke !== undefined) return yield* this.#leasing.revoke(leaseRevoke.id, request);
-    if (bulkBatch !== undefined) return yield* this.#bulk.apply(bulkBatch);
+    const bulk = { keyspace: this.#keyspace, marks: this.shards.bulkMarks };
+    if (bulkBatch !== undefined) return yield* applyBatch(bulk, request);
     const answer = this.#answerKeys(request) ?? this.#leasing.answer(request, this.#appliedIndex);
     return answer ?? answerOthers(this, request) ?? answerAuth(this.auth, request);
   }

@@ -49,6 +49,12 @@ const refusals = {
   LEASE_NOT_FOUND: refusal(notFound, "requested lease not found"),
   LEASE_EXISTS: refusal(failedPrecondition, "lease already exists"),
   LEASE_TTL_TOO_LARGE: refusal(outOfRange, "too large lease TTL"),
+  /** The caller goes on with a two-phase commit. */
+  LEASE_SHARED: refusal(unavailable, "shard: the lease's shards have changed; try again"),
+  LEASE_ID_CLASH: refusal(
+    failedPrecondition,
+    "shard: two shards granted one lease id before they were upgraded; revoke one of the leases",
+  ),
   LEASES_TOO_MANY: refusal(
     resourceExhausted,
     "the cluster has 1000000 leases: revoke some, or attach several keys to one lease",

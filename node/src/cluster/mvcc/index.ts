@@ -43,7 +43,15 @@ export {
   releaseLevel,
   storedRules,
 } from "./log-entry.ts";
-export { endedLeaseNote, leaseFromNoteKey, Lessor, type LeaseKeys } from "./lessor.ts";
+export {
+  endedLeaseNote,
+  leaseFromNoteKey,
+  Lessor,
+  sharingOf,
+  unsharedLease,
+  type Lease,
+  type LeaseKeys,
+} from "./lessor.ts";
 export { Notes, type MachineStore } from "./machine-store.ts";
 export type { Answer, AuthResponse, Outcome } from "./outcome.ts";
 export { cacheBytesDefault, PageCache } from "./pages/page-cache.ts";

@@ -76,7 +76,7 @@ export class LeaseClock {
   renew(id: bigint, nowMs: number): Result<Renewal, ClusterError> {
     const leading = this.#leading;
     if (leading === undefined) return refused(new ClusterError("NOT_LEADER"));
-    const lease = this.#lessor.get(id);
+    const lease = this.#lessor.timed(id);
     const term = lease && termOf(leading, { lease, nowMs });
     if (lease === undefined || term === undefined || term.endMs <= nowMs) {
       return refused(new ClusterError("LEASE_NOT_FOUND"));
@@ -89,7 +89,7 @@ export class LeaseClock {
 
   /** Whole seconds left; −1 if the lease is expired or unknown, or this member does not lead. */
   remaining(id: bigint, nowMs: number): number {
-    const lease = this.#lessor.get(id);
+    const lease = this.#lessor.timed(id);
     if (lease === undefined || this.#leading === undefined) return -1;
     const leftMs = termOf(this.#leading, { lease, nowMs }).endMs - nowMs;
     return leftMs <= 0 ? -1 : Math.floor(leftMs / 1000);
@@ -127,19 +127,20 @@ export class LeaseClock {
   /** Starts the time of new leases, and of the next ones from before the promotion. */
   #meet(leading: Leading, nowMs: number): void {
     for (const id of leading.granted) {
-      const lease = this.#lessor.get(id);
+      const lease = this.#lessor.timed(id);
       if (lease !== undefined) termOf(leading, { lease, nowMs });
     }
     for (let left = visitedPerCall; left > 0; left--) {
       const next = leading.inherited.next();
       if (next.done === true) return;
-      termOf(leading, { lease: next.value, nowMs });
+      const lease = this.#lessor.timed(next.value.id);
+      if (lease !== undefined) termOf(leading, { lease, nowMs });
     }
   }
 
   #changed(leading: Leading, id: bigint): void {
     end(leading, id);
-    if (this.#lessor.get(id) !== undefined) leading.granted.add(id);
+    if (this.#lessor.timed(id) !== undefined) leading.granted.add(id);
   }
 }
 

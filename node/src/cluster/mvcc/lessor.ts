@@ -3,7 +3,7 @@
  * `LeaseClock` tracks expiry.
  */
 import { ok, refused, type Result } from "@pyralog/chain/base";
-import { int64, message, safeUint64, type etcd } from "@pyralog/chain/codec";
+import { bool, int64, message, safeUint64, string, strings, type etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "./errors.ts";
 import { endless, type KeyRange } from "./key-range.ts";
 import { featureLevel } from "./log-entry.ts";
@@ -21,17 +21,39 @@ export interface Lease {
   readonly remainingTtl: number;
   /** The log index of the grant, which tells apart leases that had the same id; zero if unknown. */
   readonly grantedAt: number;
+  /** Set if keys on several shards may have it. */
+  readonly sharing?: Sharing | undefined;
+}
+
+export interface Sharing {
+  /** In a copy: the id of the shard that times the lease. Empty at that shard. */
+  readonly home: string;
+  /** At the home: the shards that have a copy. */
+  readonly guests: readonly string[];
+  /** At the home: it has expired, and its keys are still to be deleted. */
+  readonly isExpired: boolean;
+}
+
+const unshared: Sharing = { home: "", guests: [], isExpired: false };
+
+const isShared = ({ home, guests }: Sharing): boolean => home !== "" || guests.length > 0;
+
+export function sharingOf({ sharing }: Lease): Sharing {
+  return sharing ?? unshared;
 }
 
 const ttlMax = 9_000_000_000n;
 const prefix = "lease/";
 
-/** etcd's leasepb.Lease, plus `grantedAt`. */
+/** etcd's leasepb.Lease, plus `grantedAt` and, from feature level 2, `Sharing`. */
 const leaseWire = message("leasepb.Lease", {
   id: int64(1),
   ttl: int64(2),
   remainingTtl: int64(3),
   grantedAt: safeUint64(100),
+  home: string(101),
+  guests: strings(102),
+  isExpired: bool(103),
 });
 
 /** In the map, `kKEY` holds the id of the key's lease, and `lID/KEY` lists the lease's keys. */
@@ -47,8 +69,14 @@ export function leaseFromNoteKey(key: Uint8Array): bigint | undefined {
 
 /** The table entry of a lease that is about to expire. */
 export function endedLeaseNote(id: bigint): readonly [Uint8Array, Uint8Array] {
-  const lease = { id, ttl: 1n, remainingTtl: 0n, grantedAt: 0 };
+  const lease = { ...leaseWire.empty(), id, ttl: 1n };
   return [noteKey(prefix + String(id)), leaseWire.encode(lease)];
+}
+
+/** A shard's lease, or its copy, as an unsharded cluster with a log of its own stores it. */
+export function unsharedLease(encoded: Uint8Array): Uint8Array {
+  const { id, ttl, remainingTtl, isExpired } = leaseWire.decode(encoded);
+  return leaseWire.encode({ ...leaseWire.empty(), id, ttl: isExpired ? 1n : ttl, remainingTtl });
 }
 
 export class Lessor {
@@ -59,6 +87,8 @@ export class Lessor {
   readonly #leases = new Map<bigint, Lease>();
   /** Ended leases that still have keys, which were locked when the lease ended. */
   readonly #over = new Set<bigint>();
+  readonly #copies = new Set<bigint>();
+  readonly #expired = new Set<bigint>();
   readonly #observers = new Set<(id: bigint) => void>();
   /** False only if no key has a lease, which saves most stores a lookup in each write. */
   #mayHaveKeys = true;
@@ -74,8 +104,9 @@ export class Lessor {
     this.#ttlMin = options.ttlMin;
     this.#level = options.level;
     this.#store.divert(prefix, (encoded) => {
-      const { id, ttl, remainingTtl, grantedAt } = leaseWire.decode(encoded);
-      this.#leases.set(id, { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl), grantedAt });
+      const { id, ttl, remainingTtl, grantedAt, ...sharing } = leaseWire.decode(encoded);
+      const lease = { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl), grantedAt };
+      this.#keep(isShared(sharing) ? { ...lease, sharing } : lease);
     });
     this.#checkForKeys();
   }
@@ -95,7 +126,7 @@ export class Lessor {
     this.#checkForKeys();
   }
 
-  /** Reports each grant and revocation, until the returned function is called. */
+  /** Reports each lease that becomes or ceases to be `timed`, until the returned function is called. */
   observe(changed: (id: bigint) => void): () => void {
     this.#observers.add(changed);
     return () => void this.#observers.delete(changed);
@@ -103,6 +134,29 @@ export class Lessor {
 
   get(id: bigint): Lease | undefined {
     return this.#leases.get(id);
+  }
+
+  /** The lease, unless it is another shard's or has expired. */
+  timed(id: bigint): Lease | undefined {
+    const lease = this.#leases.get(id);
+    const isTimed =
+      lease?.sharing === undefined || !(this.#copies.has(id) || this.#expired.has(id));
+    return isTimed ? lease : undefined;
+  }
+
+  /** The ids of other shards' leases. */
+  get copies(): ReadonlySet<bigint> {
+    return this.#copies;
+  }
+
+  /** The ids of shared leases that have expired. */
+  get expired(): ReadonlySet<bigint> {
+    return this.#expired;
+  }
+
+  /** Whether the lease has ended, and some of its keys are left until they are unlocked. */
+  isOver(id: bigint): boolean {
+    return this.#over.has(id);
   }
 
   get size(): number {
@@ -156,6 +210,17 @@ export class Lessor {
     return ok(lease);
   }
 
+  /** Adds a copy of another shard's lease, or changes how a lease is shared. */
+  share(lease: Lease, change: Partial<Sharing>): void {
+    const { id } = lease;
+    const wasTimed = this.timed(id) !== undefined;
+    const sharing = { ...sharingOf(lease), ...change };
+    this.#copies.delete(id);
+    this.#save({ ...lease, sharing: isShared(sharing) ? sharing : undefined });
+    if (wasTimed === (this.timed(id) !== undefined)) return;
+    for (const changed of this.#observers) changed(id);
+  }
+
   checkpoint({ id, remainingTtl }: etcd.LeaseCheckpoint): ClusterError | undefined {
     const lease = this.#leases.get(id);
     if (lease === undefined) return new ClusterError("LEASE_NOT_FOUND");
@@ -166,6 +231,8 @@ export class Lessor {
   /** The lease's keys are already deleted, except those that a cross-cluster transaction locks. */
   revoke(id: bigint): void {
     this.#leases.delete(id);
+    this.#copies.delete(id);
+    this.#expired.delete(id);
     if (this.firstKey(id) !== undefined) this.#over.add(id);
     this.#store.write(prefix + String(id), undefined);
     this.#checkForKeys();
@@ -198,11 +265,20 @@ export class Lessor {
     this.#mayHaveKeys = this.#map.first(rangeUnder(byKey)) !== undefined;
   }
 
+  #keep(lease: Lease): void {
+    const { id, sharing } = lease;
+    this.#leases.set(id, lease);
+    if (sharing === undefined) return;
+    if (sharing.home !== "") this.#copies.add(id);
+    if (sharing.isExpired) this.#expired.add(id);
+  }
+
   #save(lease: Lease): void {
-    this.#leases.set(lease.id, lease);
+    this.#keep(lease);
     const { ttl, remainingTtl } = lease;
     const encoded = leaseWire.encode({
       ...lease,
+      ...sharingOf(lease),
       ttl: BigInt(ttl),
       remainingTtl: BigInt(remainingTtl),
     });

@@ -51,11 +51,18 @@ export {
   type Replica,
 } from "./replica.ts";
 export { Replicas, replicasRestoredNote } from "./replicas.ts";
-export { checkForwardable, comparesOf, isRevisionCompare, operationsOf } from "./requests.ts";
+export {
+  checkForwardable,
+  comparesOf,
+  isRevisionCompare,
+  leasesOf,
+  operationsOf,
+  putsOf,
+} from "./requests.ts";
 export { hasSpareCopy } from "./promotion.ts";
 export { lacksRevisions, recordsRevisions } from "./revisions.ts";
 export type { Route, Routes } from "./routes.ts";
-export { describeShard, revisionFloorWire, type Shards } from "./shards.ts";
+export { describeShard, isUserChange, revisionFloorWire, type Shards } from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";
 export { shardStateKey } from "./shard-commands.ts";

@@ -27,6 +27,18 @@ export function putsOf({
   return bulkBatch?.puts ?? [...operationsOf(txn)].flatMap(({ requestPut }) => requestPut ?? []);
 }
 
+/** The distinct leases of its puts. */
+export function leasesOf(request: Request): readonly bigint[] {
+  const { put, bulkBatch } = request;
+  if (put !== undefined) return put.lease === 0n ? [] : [put.lease];
+  const isPacked = bulkBatch instanceof etcd.PackedBatch;
+  const ids = new Set(
+    isPacked ? bulkBatch.leases.values() : putsOf(request).map(({ lease }) => lease),
+  );
+  ids.delete(0n);
+  return [...ids];
+}
+
 /** Whether it compares a revision or a version. A compare with zero only tests existence. */
 export function isRevisionCompare(compare: etcd.Compare): boolean {
   const { mod, create, version } = etcd.compareTarget;

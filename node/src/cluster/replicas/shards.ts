@@ -77,6 +77,10 @@ const userChanges = [
   "authRoleRevokePermission",
 ] as const;
 
+export function isUserChange(request: Request): boolean {
+  return userChanges.some((name) => request[name] !== undefined);
+}
+
 /** Placeholder for the shard of a moving prefix, which `#shardAt` looks up. */
 const inMotion = "";
 
@@ -143,6 +147,11 @@ export class Shards {
 
   get(id: string): etcd.Shard | undefined {
     return this.#byId.get(id);
+  }
+
+  /** Whether the cluster is a shard whose keys may have this one's leases. */
+  sharesLeases(id: string): boolean {
+    return this.isUnified && this.#byId.has(id);
   }
 
   /** The range, cut wherever its shard changes. Empty in an unsharded cluster. */
@@ -232,9 +241,12 @@ export class Shards {
       );
       if (isOld) return new ClusterError("REVISION_COMPACTED");
     }
-    if (this.isRoot || userChanges.every((name) => request[name] === undefined)) return undefined;
+    if (this.isRoot || !isUserChange(request)) return undefined;
     const [root] = this.#state.map.shards;
-    return new ClusterError("SHARD_NOT_ROOT", `send this request to ${describeShard(root)}`);
+    return new ClusterError(
+      "SHARD_NOT_ROOT",
+      `send this request to ${describeShard(root)}, or upgrade all shards`,
+    );
   }
 
   checkPaused(ranges: Iterable<KeyRange>): ClusterError | undefined {

@@ -4,6 +4,8 @@
  */
 export type { ChainHolds } from "./commit/chain-holds.ts";
 export { chainPartWire } from "./commit/chain-parts.ts";
+export { bulkLimits, markWire, type BulkMark, type BulkMarks } from "./bulk/bulk-marks.ts";
+export { bulkPartWire } from "./bulk/bulk-part.ts";
 export type { Commits } from "./commit/commits.ts";
 export { KeyLocks } from "./commit/key-locks.ts";
 export { commitLimits } from "./commit/limits.ts";
@@ -41,6 +43,17 @@ export {
   type VersionBatch,
 } from "./moves/messages.ts";
 export type { Moves } from "./moves/moves.ts";
+export { sharedLeaseLimits } from "./leases/limits.ts";
+export {
+  attachPartWire,
+  leaseCommandWire,
+  leaseRecordsWire,
+  leaseRecordWire,
+  revokePartWire,
+  type AttachBody,
+  type LeaseCommand,
+  type LeaseRecord,
+} from "./leases/messages.ts";
 export { reservationEnded, type Reservations } from "./reservations.ts";
 export { ShardMachine } from "./shard-machine.ts";
 export type { ShardTopic } from "./shard-part.ts";

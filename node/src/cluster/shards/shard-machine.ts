@@ -2,8 +2,12 @@
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type Answer, type Watches } from "#cluster/mvcc";
+import { BulkMarks } from "./bulk/bulk-marks.ts";
+import { BulkPart } from "./bulk/bulk-part.ts";
 import { Commits } from "./commit/commits.ts";
 import { Moves } from "./moves/moves.ts";
+import { partKind } from "./commit/part.ts";
+import { SharedLeases } from "./leases/shared-leases.ts";
 import { reservationEnded, Reservations } from "./reservations.ts";
 import type { ShardHost, ShardPart } from "./shard-part.ts";
 
@@ -11,6 +15,8 @@ export class ShardMachine {
   readonly reservations: Reservations;
   readonly commits: Commits;
   readonly moves: Moves;
+  readonly leases: SharedLeases;
+  readonly bulkMarks: BulkMarks;
   readonly #host: ShardHost;
   readonly #watches: () => Watches;
   readonly #parts = new Map<string, ShardPart>();
@@ -26,8 +32,13 @@ export class ShardMachine {
     this.#host = host;
     this.commits = new Commits(host);
     this.#parts.set("commit", this.commits);
-    this.moves = new Moves(host);
+    this.leases = new SharedLeases(host, this.commits);
+    this.#parts.set("leases", this.leases);
+    const marks = new BulkMarks(host.store);
+    this.bulkMarks = marks;
+    this.moves = new Moves(host, { marks, leases: this.leases });
     this.#parts.set("moves", this.moves);
+    this.commits.register(partKind.bulkBatch, (body) => new BulkPart({ host, marks }, body));
   }
 
   /** Makes the machine's watches wait at this machine's reservations. */

@@ -44,7 +44,8 @@ export class Forwarder {
   async write(forwarding: Forwarding): Promise<Outcome> {
     const { request, route } = forwarding;
     const { put, deleteRange, txn } = request;
-    const error = checkForwardable(request);
+    const { shards } = this.#parts.replicas.routes;
+    const error = shards.sharesLeases(route.home.id) ? undefined : checkForwardable(request);
     if (error !== undefined) throw this.#explained(error, route);
     // The client may have read its revisions from another member.
     if (txn !== undefined && !route.isRemote) await this.#parts.member.readBarrier();
@@ -77,7 +78,7 @@ export class Forwarder {
     const { shards } = this.#parts.replicas.routes;
     const [own, owner] = [shards.get(shards.state.self), shards.get(home.id)];
     if (own === undefined || owner === undefined) return error;
-    const remedy = `connect to ${describeShard(owner)}`;
+    const remedy = `connect to ${describeShard(owner)}, or upgrade all shards`;
     if (error.code !== "REPLICA_LEASE") return new ClusterError(error.code, remedy);
     const detail = `${own.name} has the lease and ${owner.name} the keys; ${remedy}`;
     return new ClusterError("SHARDS_SPANNED", detail);

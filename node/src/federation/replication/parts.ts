@@ -20,7 +20,9 @@ export interface ReplicatorParts {
     ClusterBackend,
     "machine" | "propose" | "readBarrier" | "status" | "header"
   > &
-    Partial<Pick<ClusterBackend, "members" | "allocateIds" | "savedEntries">>;
+    Partial<
+      Pick<ClusterBackend, "members" | "allocateIds" | "keepAlive" | "timeToLive" | "savedEntries">
+    >;
   /** Resolves once the cluster has an identity. */
   readonly network: Promise<ClusterNetwork>;
   readonly clock: Clock;

@@ -3,6 +3,7 @@ import { assert, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType, ClusterError, type Outcome } from "#cluster/mvcc";
 import {
+  isUserChange,
   lacksRevisions,
   planTidy,
   replicaLimits,
@@ -89,7 +90,9 @@ export class Replicator {
   propose(request: Request): Promise<Result<Outcome, ClusterError>> {
     const { member, replicas } = this.#parts;
     if (replicas.isAlone) return member.propose(request);
-    return this.#write(request).then(ok, (error: unknown) => refused(asClusterError(error)));
+    const { isUnified } = replicas.routes.shards;
+    const work = isUnified ? this.#writeToShards(request) : this.#write(request);
+    return work.then(ok, (error: unknown) => refused(asClusterError(error)));
   }
 
   /** Whether the keys are read through `sharding.reads`: no other cluster is their home. */
@@ -150,6 +153,15 @@ export class Replicator {
     const outcome = await this.#parts.command(change, header);
     assert(outcome.kind === "replica", "a command is answered as one");
     return outcome;
+  }
+
+  #writeToShards(request: Request): Promise<Outcome> {
+    const { leases, users, bulk } = this.sharding;
+    if (isUserChange(request)) return users.change(request);
+    const { bulkBatch, header } = request;
+    if (bulkBatch === undefined) return leases.propose(request, () => this.#write(request));
+    const authorize = (): Promise<void> => this.#authorize(request);
+    return leases.propose(request, () => bulk.write({ bulkBatch, header, authorize }));
   }
 
   async #write(request: Request): Promise<Outcome> {

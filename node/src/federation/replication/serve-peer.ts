@@ -151,6 +151,8 @@ async function applyWrite(
   const isShared = (): boolean => parts.replicas.routes.isPeer(peer);
   if (!isShared()) await parts.member.readBarrier();
   if (!isShared()) throw new ClusterError("REPLICA_NOT_SHARED");
+  // A shard sends leases only once it is unified, which this member may be about to learn.
+  if (parts.replicas.routes.shards.get(peer) === undefined) refuse(checkForwardable(write));
   const outcome = await parts.command({ peer, write });
   assert(outcome.kind === "replica", "a command is answered as one");
   return outcome.value;
@@ -170,8 +172,7 @@ function* checkWrite({ put, deleteRange, txn }: ForwardedWrite): Work<ClusterErr
     checkRequestBytes(length) ??
     (put && checkPutRequest(put)) ??
     (deleteRange && checkDeleteRangeRequest(deleteRange)) ??
-    (txn && (yield* checkTxnInSteps(txn))) ??
-    checkForwardable({ put, txn })
+    (txn && (yield* checkTxnInSteps(txn)))
   );
 }
 

@@ -13,7 +13,7 @@ const { read, write, readwrite } = etcd.permissionType;
 const noOptions = { options: undefined, password: "" };
 
 class Users {
-  readonly auth = new Auth(new Notes());
+  readonly auth = new Auth(new Notes(), () => 2);
   /** The keys attached to any lease. */
   leased: readonly string[] = [];
   lookups = 0;

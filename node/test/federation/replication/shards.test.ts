@@ -76,10 +76,20 @@ describe("shards", () => {
   );
 
   it(
-    "name the shards that a lease spans",
-    sharded(async ({ c0 }) => {
-      await assert.rejects(c0.putWith({ ...putOf("a=2"), lease: 7n }), { code: "SHARDS_SPANNED" });
-    }),
+    "name the shards that a lease spans, until all are upgraded",
+    federated(
+      async ({ c0, c1, until }) => {
+        await c1.replicator.sharding.join("c0");
+        await ask(c0, ["add", "c1"]);
+        await c1.backend.propose({ leaseGrant: { id: 7n, ttl: 600n } });
+        const put = () => c1.putWith({ ...putOf("a=2"), lease: 7n });
+        await assert.rejects(put(), { code: "SHARDS_SPANNED", message: /upgrade all shards/ });
+        c1.upgrade();
+        await until(() => c1.replicator.sharding.described.map.isUnified);
+        await put();
+      },
+      { old: ["c1"] },
+    ),
   );
 
   it(

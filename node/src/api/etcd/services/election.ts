@@ -5,7 +5,15 @@ import { GrpcError } from "@pyralog/grpc";
 import { ClusterError } from "#cluster/mvcc";
 import type { ClusterHandler } from "../cluster-handler.ts";
 import { streaming, unary, type Caller, type Methods } from "#api/grpc";
-import { changed, createdAt, giveUpTurn, keyOfTurn, keysUnder, takeTurn } from "../turns.ts";
+import {
+  changed,
+  createdAt,
+  firstOf,
+  giveUpTurn,
+  keyOfTurn,
+  keysUnder,
+  takeTurn,
+} from "../turns.ts";
 
 const header = optional(1, etcd.responseHeaderWire);
 const leaderKeyWire = message("v3electionpb.LeaderKey", {
@@ -44,7 +52,7 @@ export function electionMethods(handler: ClusterHandler): Methods {
     "/v3electionpb.Election/Campaign": unary(campaign, async (request, caller) => {
       const { key, revision, lease } = await takeTurn(handler, { request, caller });
       const { value } = request;
-      const own = keyOfTurn(handler, { key, revision, lease });
+      const own = await keyOfTurn(handler, { request: { key, revision, lease }, caller });
       // A candidate that was already queued may have campaigned with another value.
       const isWritten = own !== undefined && equalBytes(own.value, value);
       if (!isWritten)
@@ -66,18 +74,17 @@ export function electionMethods(handler: ClusterHandler): Methods {
     }),
     "/v3electionpb.Election/Leader": unary(observe, async ({ name }, caller) => {
       await handler.readBarrier();
-      const kv = leaderOf(handler, { name, caller });
+      const { kv, revision } = await leaderOf(handler, { name, caller });
       if (kv === undefined) {
         throw new GrpcError({ code: "REFUSED", message: "election: no leader" });
       }
-      return { header: handler.header(), kv };
+      return { header: handler.header(revision), kv };
     }),
     "/v3electionpb.Election/Observe": streaming(observe, async (call) => {
       const { name = new Uint8Array(0) } = (await call.receive()) ?? {};
       let told = 0n;
       for (;;) {
-        const { revision } = handler.backend.machine;
-        const kv = leaderOf(handler, { name, caller: call });
+        const { kv, revision } = await leaderOf(handler, { name, caller: call });
         if (kv !== undefined && kv.modRevision !== told) {
           told = kv.modRevision;
           await call.send({ header: handler.header(revision), kv });
@@ -128,13 +135,12 @@ async function writeValue(
 function leaderOf(
   handler: ClusterHandler,
   { name, caller }: { readonly name: Uint8Array; readonly caller: Caller },
-): etcd.KeyValue | undefined {
+): ReturnType<typeof firstOf> {
   const range = {
     ...etcd.rangeRequestWire.empty(),
     ...keysUnder(name),
     sortTarget: etcd.sortTarget.create,
     sortOrder: etcd.sortOrder.ascend,
   };
-  handler.assertAllowed({ range }, caller);
-  return handler.backend.machine.first(range);
+  return firstOf(handler, { request: range, caller });
 }

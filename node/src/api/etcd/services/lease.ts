@@ -3,7 +3,9 @@ import { assert, bytesFromLatin1, concatBytes, type Work } from "@pyralog/chain/
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, requestLimits } from "#cluster/mvcc";
 import { checkLeaseKeys, type Identity } from "#cluster/auth";
+import type { ShardLeases } from "#federation/replication";
 import { refuse, type ClusterHandler } from "../cluster-handler.ts";
+import { etcdLimits } from "../limits.ts";
 import { inTime } from "../request-timeout.ts";
 import { inSlices, streaming, unary, type Caller, type Methods, type StreamCall } from "#api/grpc";
 
@@ -33,7 +35,11 @@ export function leaseMethods(handler: ClusterHandler): Methods {
     ),
     "/etcdserverpb.Lease/LeaseLeases": unary(
       { request: etcd.leaseLeasesRequestWire, response: etcd.leaseLeasesResponseWire },
-      (_request, caller) => inSlices(listLeases(handler, handler.identityOf(caller)), caller),
+      async (_request, caller) => {
+        const who = handler.identityOf(caller);
+        const all = await inTime(Promise.resolve(handler.shardLeases?.list(who)));
+        return inSlices(listLeases(handler, all ?? ownLeases(handler, who)), caller);
+      },
     ),
   };
 }
@@ -46,7 +52,7 @@ export async function grantLease(
   handler.assertKnown(caller);
   const isFull = handler.backend.machine.leases.size >= requestLimits.leasesMax;
   if (isFull) throw new ClusterError("LEASES_TOO_MANY");
-  const id = request.id === 0n ? randomId() : request.id;
+  const id = request.id === 0n && handler.shardLeases === undefined ? randomId() : request.id;
   const outcome = await handler.propose({ leaseGrant: { ...request, id } }, caller);
   assert(outcome.kind === "leaseGrant", "a grant is answered as one");
   return { ...outcome.response, header: handler.header(outcome.revision) };
@@ -62,17 +68,29 @@ async function keepAlive(
   call: StreamCall<etcd.LeaseKeepAliveRequest, etcd.LeaseKeepAliveResponse>,
 ): Promise<void> {
   const { username } = handler.identityOf(call);
-  for (;;) {
-    const request = await call.receive();
-    if (request === undefined) return;
-    const { id } = request;
-    const who = { username, authRevision: handler.backend.machine.auth.revision };
+  const renew = async (id: bigint): Promise<void> => {
+    const { shardLeases, backend } = handler;
+    const who = { username, authRevision: backend.machine.auth.revision };
     refuse(checkLease(handler, { who, id, kind: "write" }));
     // Take the header before renewing, so that any later expiry has a later revision.
     const header = handler.header();
-    const ttl = await inTime(handler.backend.keepAlive(id));
+    const ttl = await inTime(shardLeases?.keepAlive(id, who) ?? backend.keepAlive(id));
     await call.send({ header, id, ttl });
-  }
+  };
+  const failed = Promise.withResolvers<never>();
+  const running = new Set<Promise<unknown>>();
+  const receive = async (): Promise<void> => {
+    for (let request; (request = await call.receive()) !== undefined;) {
+      const renewal: Promise<unknown> = renew(request.id).then(() => running.delete(renewal));
+      running.add(renewal);
+      renewal.catch(failed.reject);
+      // A shard that does not answer must not hold up the renewals of the others' leases.
+      const runningMax = handler.shardLeases === undefined ? 1 : etcdLimits.renewalsMax;
+      if (running.size >= runningMax) await Promise.race(running);
+    }
+    await Promise.all(running);
+  };
+  await Promise.race([receive(), failed.promise]);
 }
 
 async function timeToLive(
@@ -82,11 +100,29 @@ async function timeToLive(
   const { id, keys } = asked.request;
   handler.assertKnown(asked.caller);
   const who = handler.identityOf(asked.caller);
+  const found = await inTime(Promise.resolve(handler.shardLeases?.timeToLive(asked.request, who)));
+  if (found !== undefined)
+    return inSlices(encodeTime(found, { header: handler.header(), id }), asked.caller);
   const { ttl, granted } = await inTime(handler.backend.timeToLive(id));
   if (keys) refuse(checkLease(handler, { who, id, kind: "read" }));
   const response = { header: handler.header(), id, ttl, grantedTtl: granted, keys: [] };
   if (!keys || ttl < 0n) return response;
   return inSlices(withKeys(handler, { who, response }), asked.caller);
+}
+
+/** @yields between pieces */
+function* encodeTime(
+  { ttl, granted: grantedTtl, keys: names }: Awaited<ReturnType<ShardLeases["timeToLive"]>>,
+  head: Pick<etcd.LeaseTimeToLiveResponse, "header" | "id">,
+): Work<Uint8Array> {
+  const wire = etcd.leaseTimeToLiveResponseWire;
+  const pieces = [wire.encode({ ...head, ttl, grantedTtl, keys: [] })];
+  for (let at = 0; at < names.length; at += listedPerStep) {
+    const keys = names.slice(at, at + listedPerStep).map((name) => bytesFromLatin1(name));
+    pieces.push(wire.encode({ ...wire.empty(), keys }));
+    yield;
+  }
+  return concatBytes(pieces);
 }
 
 /**
@@ -120,13 +156,20 @@ function* withKeys(
   }
 }
 
+/** @yields the ids of this cluster's leases @throws ClusterError at one that is not permitted */
+function* ownLeases(handler: ClusterHandler, who: Identity): Generator<bigint> {
+  for (const { id } of handler.backend.machine.leases.leases()) {
+    refuse(checkLease(handler, { who, id, kind: "read" }));
+    yield id;
+  }
+}
+
 /** @yields between pieces of the list */
-function* listLeases(handler: ClusterHandler, who: Identity): Work<Uint8Array> {
+function* listLeases(handler: ClusterHandler, ids: Iterable<bigint>): Work<Uint8Array> {
   const wire = etcd.leaseLeasesResponseWire;
   const pieces = [wire.encode({ header: handler.header(), leases: [] })];
   let leases: { readonly id: bigint }[] = [];
-  for (const { id } of handler.backend.machine.leases.leases()) {
-    refuse(checkLease(handler, { who, id, kind: "read" }));
+  for (const id of ids) {
     if (leases.push({ id }) < listedPerStep) continue;
     pieces.push(wire.encode({ header: undefined, leases }));
     leases = [];

@@ -19,7 +19,7 @@ export function lockMethods(handler: ClusterHandler): Methods {
       async (request, caller) => {
         const asked = { ...request, value: new Uint8Array(0) };
         const turn = await takeTurn(handler, { request: asked, caller });
-        if (keyOfTurn(handler, turn) === undefined) {
+        if ((await keyOfTurn(handler, { request: turn, caller })) === undefined) {
           throw new GrpcError({ code: "REFUSED", message: "mutex: session is expired" });
         }
         return { header: handler.header(), key: turn.key };

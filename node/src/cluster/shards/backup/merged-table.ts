@@ -16,6 +16,7 @@ import {
   noteFromKey,
   stateKey,
   StoredRecord,
+  unsharedLease,
   versionKey,
   type KeyRange,
   type TableState,
@@ -120,7 +121,7 @@ export class MergedTable {
     if (lease === undefined)
       return [versionKey({ main: this.revision + 1, sub: this.#blocks++ }), value];
     this.#leases.add(lease);
-    return [key, value];
+    return [key, unsharedLease(value)];
   }
 
   /**

@@ -28,7 +28,7 @@ import {
   type Prepared,
   type Vote,
 } from "./messages.ts";
-import { leaseLock, partKind, type Locks, type OpenPart, type Part } from "./part.ts";
+import { leaseLock, leaseLocksOf, partKind, type Locks, type OpenPart, type Part } from "./part.ts";
 import { PreparedParts } from "./prepared-parts.ts";
 import { TxnPart } from "./txn-part.ts";
 
@@ -108,10 +108,11 @@ export class Commits implements ShardPart {
   /** Refuses a request of this shard alone that must wait for a prepared part. */
   checkFree(request: Partial<etcd.InternalRaftRequest>): ClusterError | undefined {
     if (this.prepared.size === 0) return undefined;
-    const { leaseRevoke } = request;
+    const { leaseGrant, leaseRevoke } = request;
+    if (leaseGrant !== undefined) return this.lockOf(leaseLock(leaseGrant.id));
     if (leaseRevoke !== undefined) return this.#lockedBy(this.#holderOfLease(leaseRevoke.id));
     return this.checkUnlocked({
-      reads: [...touchedKeys(request)],
+      reads: [...touchedKeys(request), ...leaseLocksOf(request)],
       writes: [...writtenRanges(request)],
     });
   }

@@ -1,10 +1,18 @@
 /** One shard's part of a transaction across shards, as the two-phase commit sees it. */
 import type { Result, Work } from "@pyralog/chain/base";
 import { endless, type ClusterError, type KeyRange } from "#cluster/mvcc";
+import { leasesOf } from "#cluster/replicas";
 import type { Decision } from "./messages.ts";
 
 /** The numbers are stored. */
-export const partKind = { txn: 1, hold: 10, apply: 11 } as const;
+export const partKind = {
+  txn: 1,
+  hold: 10,
+  apply: 11,
+  attachLeases: 20,
+  revokeLease: 21,
+  bulkBatch: 22,
+} as const;
 
 /** Read locks are shared. Only write locks make reads and watches wait. */
 export interface Locks {
@@ -44,4 +52,9 @@ export type OpenPart = (body: Uint8Array) => Part;
 export function leaseLock(id: bigint): KeyRange {
   const from = `${endless}lease/${id}`;
   return { from, to: `${from}\0` };
+}
+
+/** The read locks of a request's puts. */
+export function leaseLocksOf(request: Parameters<typeof leasesOf>[0]): readonly KeyRange[] {
+  return leasesOf(request).map((id) => leaseLock(id));
 }

@@ -12,6 +12,7 @@ import {
   uint32,
   type MessageValue,
 } from "@pyralog/chain/codec";
+import { leaseRecordWire } from "../leases/messages.ts";
 import { revisionFloorWire } from "#cluster/replicas";
 
 /**
@@ -55,6 +56,10 @@ export const versionBatchWire = message("pyralog.cluster.MovedVersions", {
   isCaughtUp: bool(6),
   /** Whether it has also released the range, so that it never will. */
   isLast: bool(7),
+  /** The keys' leases, of which the target gets copies before it applies the batch. */
+  leases: repeated(20, leaseRecordWire),
+  /** In the last batch: the marks of the source's bulk clients. */
+  bulkMarks: bytes(21),
 });
 export type VersionBatch = MessageValue<typeof versionBatchWire>;
 

@@ -22,6 +22,8 @@ import {
   spanFromRange,
   type Shards,
 } from "#cluster/replicas";
+import type { BulkMarks } from "../bulk/bulk-marks.ts";
+import type { SharedLeases } from "../leases/shared-leases.ts";
 import type { ShardHost, ShardPart } from "../shard-part.ts";
 import { moveLimits } from "./limits.ts";
 import { measureRanges } from "./measure-ranges.ts";
@@ -44,13 +46,20 @@ type Refusal = ClusterError | undefined;
 const stateName = "shards/moves";
 const outdated = (): ClusterError => new ClusterError("REPLICA_MOVING");
 
+interface Neighbours {
+  readonly marks: BulkMarks;
+  readonly leases: SharedLeases;
+}
+
 export class Moves implements ShardPart {
   readonly #host: ShardHost;
+  readonly #neighbours: Neighbours;
   readonly #versions: Versions;
   readonly #shards: Shards;
   #state = movesStateWire.empty();
 
-  constructor(host: ShardHost) {
+  constructor(host: ShardHost, neighbours: Neighbours) {
+    this.#neighbours = neighbours;
     this.#host = host;
     this.#versions = host.keyspace.versions;
     this.#shards = host.replicas.routes.shards;
@@ -105,7 +114,10 @@ export class Moves implements ShardPart {
     const stableRevision = this.#stableIn(range);
     const read = yield* readVersions(this.#versions, { ...transfer, range, from, stableRevision });
     const keys = this.#versions.count(range);
-    return { ...read, from, history, keys, isLast: isReleased && read.isCaughtUp };
+    const isLast = isReleased && read.isCaughtUp;
+    const leases = this.#neighbours.leases.recordsFor(range, read.versions);
+    const bulkMarks = isLast ? this.#neighbours.marks.encode() : emptyBytes;
+    return { ...read, from, history, keys, isLast, leases, bulkMarks };
   }
 
   /** @yields between batches of versions */
@@ -177,11 +189,13 @@ export class Moves implements ShardPart {
         value: spanOf(value),
         lease,
       });
-      leases.attach(name, lease);
+      // A lease that is not here has ended, and a later version deletes the key.
+      leases.attach(name, leases.get(lease) === undefined ? 0n : lease);
       bytes += record.length;
       if (index % keysPerStep === 0) yield;
     }
     this.#host.endRevision();
+    if (batch.isLast) this.#neighbours.marks.merge(batch.bulkMarks);
     const copied = { ...transfer, cursor, history, keys, bytes };
     return batch.isLast ? this.#serve(copied) : void this.#save({ transfer: copied });
   }

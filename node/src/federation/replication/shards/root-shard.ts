@@ -180,9 +180,10 @@ export class RootShard {
 
   #copiedUsers(): { readonly digest: string; readonly snapshot: Uint8Array } {
     const { auth } = this.#given.parts.member.machine;
-    const at = `${auth.revision} ${auth.isEnabled}`;
+    const { isUnified } = this.#map;
+    const at = `${auth.revision} ${auth.isEnabled} ${isUnified}`;
     if (this.#users?.at !== at) {
-      const snapshot = auth.snapshot();
+      const snapshot = auth.snapshot({ hasEpoch: isUnified });
       this.#users = { at, snapshot, digest: hexFromBytes(sha256(snapshot)) };
     }
     return this.#users;

@@ -7,6 +7,7 @@ import type { Calls } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
 import { Transactions } from "./commit/transactions.ts";
 import { attempt, hasCode, type Parts } from "../parts.ts";
+import { ShardLeases } from "./leases/shard-leases.ts";
 import { LocalShard } from "./local-shard.ts";
 import {
   changed,
@@ -34,7 +35,9 @@ import { MoveRequests } from "./moves/move-requests.ts";
 import { Mover } from "./moves/mover.ts";
 import { ShardReads } from "./reads/shard-reads.ts";
 import { callShard, RootShard } from "./root-shard.ts";
+import { ShardBulk } from "./shard-bulk.ts";
 import { ShardLinks } from "./shard-links.ts";
+import { ShardUsers } from "./shard-users.ts";
 
 const actions = ["list", "add", "move", "remove", "skip", "balance", "progress"] as const;
 export type ShardAction = (typeof actions)[number];
@@ -43,6 +46,9 @@ export class Sharding {
   readonly links: ShardLinks;
   readonly reads: ShardReads;
   readonly transactions: Transactions;
+  readonly leases: ShardLeases;
+  readonly users: ShardUsers;
+  readonly bulk: ShardBulk;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #local: LocalShard;
@@ -58,8 +64,11 @@ export class Sharding {
     this.reads = new ShardReads(this.links);
     this.transactions = new Transactions(this.links);
     this.#local = new LocalShard(this.links, given.admin);
+    this.leases = new ShardLeases({ links: this.links, transactions: this.transactions });
+    this.users = new ShardUsers(this.links, () => this.syncAll());
+    this.bulk = new ShardBulk(this.links, this.transactions);
     this.#root = new RootShard({ ...given, local: this.#local });
-    this.#mover = new Mover(this.links, this.#local);
+    this.#mover = new Mover(this.links, { local: this.#local, leases: this.leases });
     this.#moves = new MoveRequests({
       ...given,
       local: this.#local,
@@ -83,6 +92,7 @@ export class Sharding {
     if (!shards.isSharded || !this.#parts.isLeader) return this.#root.follow();
     this.#local.lead();
     this.#mover.lead();
+    if (shards.isUnified) this.leases.duties.lead();
     if (shards.isRoot) this.#root.lead();
     if (shards.isRoot) this.#balancer.lead();
   }
@@ -301,6 +311,8 @@ export class Sharding {
     const shard = shardNamed(map, request.shard);
     if (!request.isForced || shard === map.shards[0]) {
       const next = withoutShard(map, shard);
+      // Without it, the root still adopts the leases that have keys.
+      if (map.isUnified && !request.isDryRun) await attempt(this.leases.inherit(shard));
       await this.transactions.checkRemovable(shard);
       return next;
     }

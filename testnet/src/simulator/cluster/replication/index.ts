@@ -4,5 +4,6 @@ export {
   type FixedReplicationOptions,
   type ReplicationSeedOptions,
 } from "./options.ts";
+export { runLeasesSeed } from "./run-leases-seed.ts";
 export { runShardsSeed } from "./run-shards-seed.ts";
 export { runReplicationSeed, type ReplicationSeedResult } from "./run-replication-seed.ts";

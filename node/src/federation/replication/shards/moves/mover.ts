@@ -13,6 +13,7 @@ import {
 } from "#cluster/shards";
 import { linkLimits } from "../../limits.ts";
 import { hasCode, isExpected, locked, type Parts } from "../../parts.ts";
+import type { ShardLeases } from "../leases/shard-leases.ts";
 import type { LocalShard } from "../local-shard.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { CopyPace } from "./copy-pace.ts";
@@ -34,13 +35,15 @@ export class Mover {
   readonly #parts: Parts;
   readonly #links: ShardLinks;
   readonly #local: LocalShard;
+  readonly #leases: ShardLeases;
   /** The leader's duties that are in progress. */
   readonly #running = new Set<string>();
   #announced = 0;
   /** When the leader last saw the range accept writes. */
   #openAtMs = 0;
 
-  constructor(links: ShardLinks, local: LocalShard) {
+  constructor(links: ShardLinks, { local, leases }: { local: LocalShard; leases: ShardLeases }) {
+    this.#leases = leases;
     this.#parts = links.parts;
     this.#links = links;
     this.#local = local;
@@ -135,7 +138,7 @@ export class Mover {
       } catch (error) {
         if (!isExpected(error)) throw error;
         const isLate = pace.failed() > linkLimits.moveFailingMsMax;
-        if (isLate || hasCode(error, ["SHARD_FULL"])) {
+        if (isLate || hasCode(error, ["SHARD_FULL", "LEASES_TOO_MANY", "LEASE_ID_CLASH"])) {
           return this.#local.command({ failed: { number, reason: error.message } });
         }
         const isLocked = hasCode(error, [...locked, "KEY_IN_DOUBT", "KEY_LOCKED"]);
@@ -161,7 +164,8 @@ export class Mover {
         : this.#fetch(move, { from: batch.next, release: false, pauseMs: pace.pauseForCopy() });
       this.#parts.spawn(next ?? Promise.resolve());
       this.#checkRoom(batch);
-      await this.#command({ number, copy: batch });
+      await this.#leases.hold(move.from, batch.leases);
+      await this.#command({ number, copy: { ...batch, leases: [] } });
       pace.copied(batch);
       if (next === undefined) return;
       batch = await next;

@@ -1,0 +1,51 @@
+/** The two-phase commits of shared leases. Their home decides. */
+import { ClusterError, storedRules } from "#cluster/mvcc";
+import {
+  attachPartWire,
+  leaseRecordsWire,
+  partKind,
+  revokePartWire,
+  type AttachBody,
+  type LeaseRecord,
+} from "#cluster/shards";
+import { hasCode } from "../../parts.ts";
+import type { Transactions } from "../commit/transactions.ts";
+import type { ShardLinks } from "../shard-links.ts";
+
+export interface LeaseParts {
+  readonly links: ShardLinks;
+  readonly transactions: Transactions;
+}
+
+/** Resolves with the leases that exist, once the guest has them. @throws ClusterError */
+export async function attach(
+  { links, transactions: { coordinator } }: LeaseParts,
+  asked: AttachBody,
+): Promise<readonly LeaseRecord[]> {
+  const { home, guest } = asked;
+  const part = { kind: partKind.attachLeases, body: attachPartWire.encode(asked) };
+  const parts = new Map([home, guest].map((shard) => [shard, part]));
+  const plan = { parts, decider: home, needsResponse: (shard: string) => shard === guest };
+  try {
+    const { decision } = await coordinator.run(() => Promise.resolve(plan));
+    return leaseRecordsWire.decode(decision.verdict, storedRules).leases;
+  } catch (error) {
+    // A copy changes nothing that a client can see, so its request has had no effect.
+    if (!hasCode(error, ["REPLICA_IN_DOUBT", "SHARD_RESPONSE_LOST"])) throw error;
+    const shard = hasCode(error, ["REPLICA_IN_DOUBT"]) ? home : guest;
+    throw new ClusterError("REPLICA_UNREACHABLE", links.shards.get(shard)?.name);
+  }
+}
+
+/** At the home. Resolves with the revision. @throws ClusterError */
+export async function revokeShared(
+  { links, transactions: { coordinator } }: LeaseParts,
+  lease: LeaseRecord,
+): Promise<number> {
+  const part = { kind: partKind.revokeLease, body: revokePartWire.encode({ lease }) };
+  const { decision } = await coordinator.run(() => {
+    const shards = [lease.home, ...lease.guests].filter((id) => links.shards.get(id));
+    return Promise.resolve({ parts: new Map(shards.map((id) => [id, part])), decider: lease.home });
+  });
+  return decision.revision;
+}
