@@ -5,14 +5,12 @@
  */
 import { summaryOf, type Figure } from "./measure.ts";
 import { ownRoot } from "./network/local.ts";
-import { openRelease } from "./regression/release.ts";
+import { openNamedRelease } from "./regression/release.ts";
 import { startCalls, startTransfers, type Subject } from "./regression/subjects.ts";
 import { ratioMax, verdictOf, type Pair } from "./regression/verdict.ts";
 
 type Report = (figure: Figure) => void;
 
-const lastRelease = "e2861080";
-const releaseFlag = "--release=";
 const [warmRounds, measuredRounds] = [4, 5];
 const basePorts = { ours: 35_656, release: 36_656 };
 const parts = [
@@ -22,8 +20,7 @@ const parts = [
 
 export async function run(report: Report): Promise<void> {
   const named = parts.filter(({ flag }) => process.argv.includes(flag));
-  const given = process.argv.find((word) => word.startsWith(releaseFlag));
-  const release = openRelease(given?.slice(releaseFlag.length) ?? lastRelease);
+  const release = openNamedRelease();
   try {
     for (const { start } of named.length > 0 ? named : parts) {
       await runPart({ start, releaseRoot: release.root }, report);

@@ -30,6 +30,7 @@ interface Ready {
   readonly event: string;
   readonly chainId: string;
   readonly clusters: readonly { readonly nodes: readonly LocalNode[] }[];
+  readonly shards?: Ready["clusters"];
   /** Absent without a chain. */
   readonly accounts?: readonly { readonly mnemonic: string }[];
 }
@@ -68,7 +69,7 @@ export async function startLocal(patch: object, shape: Shape = shapeDefault): Pr
   const ready = await readyEvent(child);
   return {
     chainId: ready.chainId,
-    nodes: ready.clusters.flatMap(({ nodes }) => nodes),
+    nodes: [...ready.clusters, ...(ready.shards ?? [])].flatMap(({ nodes }) => nodes),
     phrase: ready.accounts?.[0]?.mnemonic ?? "",
     stop: async () => {
       const ended = new Promise((resolve) => {

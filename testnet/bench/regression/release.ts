@@ -10,8 +10,17 @@ export interface Release {
   close(): void;
 }
 
+const lastRelease = "e2861080";
+const releaseFlag = "--release=";
+
+/** The version that `--release` names, or else the last release. */
+export function openNamedRelease(): Release {
+  const given = process.argv.find((word) => word.startsWith(releaseFlag));
+  return openRelease(given?.slice(releaseFlag.length) ?? lastRelease);
+}
+
 /** Takes a clone with its packages installed, or a commit, which is installed temporarily. */
-export function openRelease(name: string): Release {
+function openRelease(name: string): Release {
   if (existsSync(join(name, "testnet/src/main.ts"))) {
     return { root: resolve(name), close: () => undefined };
   }
