@@ -29,6 +29,9 @@ export function defineShard(group: Command): void {
         }),
       ),
     );
+  atPlace(group.command("cancel"))
+    .description("cancel the running move, unless its target already serves the keys")
+    .action(run(({ commands, context, own }) => commands.cancelMove(context, placeIn(own))));
   atPlace(group.command("remove <shard>"))
     .description("take a shard that owns no keys out of the map")
     .option("--drain", "first move its keys to the other shards")

@@ -21,6 +21,7 @@ export const shardMethods = {
   skip: administered("Skip", changeMsMax),
   balance: administered("Balance", changeMsMax),
   progress: administered("Progress", changeMsMax),
+  cancel: administered("Cancel", changeMsMax),
   drain: administered("Remove", moveMsMax),
   move: administered("Move", moveMsMax),
 };

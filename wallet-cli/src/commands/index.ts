@@ -88,7 +88,7 @@ export { proveFinality } from "./finality/verbs.ts";
 export { provedReads, verifyIfAsked } from "./verify/load.ts";
 export { changeSet, incrementCounter, listConflicts } from "./data/crdt.ts";
 export { addShard, listShards, removeShard, skipShard } from "./shard/shards.ts";
-export { balanceShards, moveShard } from "./shard/moves.ts";
+export { balanceShards, cancelMove, moveShard } from "./shard/moves.ts";
 export { applyTopology } from "./replica/apply.ts";
 export { addReplica, promoteReplica, removeReplica } from "./replica/change.ts";
 export { listReplicas, showReplicas } from "./replica/show.ts";

@@ -1,4 +1,4 @@
-/** `shard move`, `shard balance` and `shard remove --drain`. The root plans and makes the moves. */
+/** `shard move`, `cancel`, `balance` and `remove --drain`. The root plans and makes the moves. */
 import { bytesFromText, emptyBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { shardMethods, type DataNode } from "#client";
@@ -37,6 +37,17 @@ function spanFrom({ prefix, end, isFromKey = false }: Keys): etcd.KeySpan | unde
     return isFromKey ? { key: bytesFromText(prefix), end: emptyBytes } : undefined;
   if (isFromKey || end === "") throw usage("give a key with --end, or --from-key for no end");
   return { key: bytesFromText(prefix), end: bytesFromText(end) };
+}
+
+export async function cancelMove(context: Context, place: DataPlace): Promise<void> {
+  const work = (node: DataNode) => node.call(shardMethods.cancel, blankIn(context));
+  const { map } = await administer(context, { place, work });
+  if (isDryRun(context, "cancel the move")) return;
+  if (map.move !== undefined) {
+    return answer(context, { map, text: "The move ends when its shards answer; see shard list." });
+  }
+  const text = map.failure === "" ? "Too late: the keys have moved." : "The move is cancelled.";
+  answer(context, { map, text });
 }
 
 export async function drainShard(context: Context, asked: Named): Promise<void> {

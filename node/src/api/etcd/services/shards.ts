@@ -50,5 +50,6 @@ export function shardMethods(handler: ClusterHandler): Methods {
     "/pyralog.cluster.v1.Shards/Skip": administered("skip"),
     "/pyralog.cluster.v1.Shards/Balance": administered("balance"),
     "/pyralog.cluster.v1.Shards/Progress": administered("progress"),
+    "/pyralog.cluster.v1.Shards/Cancel": administered("cancel"),
   };
 }

@@ -39,7 +39,7 @@ import { ShardBulk } from "./shard-bulk.ts";
 import { ShardLinks } from "./shard-links.ts";
 import { ShardUsers } from "./shard-users.ts";
 
-const actions = ["list", "add", "move", "remove", "skip", "balance", "progress"] as const;
+const actions = ["list", "add", "move", "remove", "skip", "balance", "progress", "cancel"] as const;
 export type ShardAction = (typeof actions)[number];
 
 export class Sharding {
@@ -123,6 +123,7 @@ export class Sharding {
       return { ...this.described, progress };
     }
     if (action !== "skip") await this.#hearAll();
+    if (action === "cancel") return { ...this.described, map: await this.#moves.cancel(request) };
     return action === "balance" ? this.#balance(request) : this.#act(action, request);
   }
 

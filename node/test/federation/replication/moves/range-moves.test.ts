@@ -259,6 +259,20 @@ describe("a move", () => {
   );
 
   it(
+    "is cancelled by an operator",
+    threeShards(async ({ c0, c1, c2, sleep, until }) => {
+      await assert.rejects(administer(c1, { action: "cancel" }), /no move is running/);
+      await c1.put("b=1");
+      intercept(c2, () => sleep(1000));
+      const failed = assert.rejects(move(c0, ["b", "c2"]), /an operator ran shard cancel/);
+      await until(() => movesAt(c2).transfer !== undefined);
+      assert.equal((await administer(c1, { action: "cancel" })).map.move, undefined);
+      await failed;
+      assert.deepEqual(await c2.records(), ["b=1"]);
+    }),
+  );
+
+  it(
     "is cancelled after a minute without its target",
     threeShards(async ({ c0, c1, c2, isolate }) => {
       await fill(c1, { name: "b", count: 1100 });

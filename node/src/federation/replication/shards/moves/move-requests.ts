@@ -56,6 +56,20 @@ export class MoveRequests {
     }
   }
 
+  /** Resolves with the map once the move has ended, or a moment later. @throws ClusterError */
+  async cancel({ isDryRun }: etcd.ShardRequest): Promise<ShardMap> {
+    const { parts, change, map: current } = this.#given;
+    const { move } = await current();
+    if (move === undefined) throw invalid("no move is running");
+    if (isDryRun) return current();
+    await change((map) => {
+      const isOpen = map.move?.number === move.number && map.move.failure === "";
+      const failure = "an operator ran shard cancel";
+      return Promise.resolve(isOpen ? changed(map, { move: { ...move, failure } }) : undefined);
+    });
+    return (await parts.within(linkLimits.forwardMsMax, this.#ended(move))) ?? current();
+  }
+
   /** Undefined without a move, or if its target does not answer soon. */
   async progress(): Promise<etcd.MoveProgress | undefined> {
     const { parts, root, local } = this.#given;
