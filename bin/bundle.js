@@ -19,9 +19,9 @@ import { build } from "rolldown";
 import { bundleName, isInUse, programs } from "./bundled.js";
 
 const root = fileURLToPath(new URL("../", import.meta.url));
-/** Native add-ons, and packages that start their own files as workers. */
+/** Native add-ons, and packages that load their own files or start them as workers. */
 const external =
-  /^(?:@chainsafe\/blst|@duckdb\/node-api|@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
+  /^(?:@chainsafe\/blst|@duckdb\/node-api|@electric-sql\/pglite|@harperfast\/rocksdb-js|classic-level|snarkjs|ffjavascript|circom2|bufferutil|utf-8-validate)(?:\/|$)/;
 /** Matches a file URL relative to the module, or the module's own URL. */
 const ownAddress = /new URL\("(?<beside>[^"]+\.ts)", import\.meta\.url\)|import\.meta\.url/g;
 /** Unused bundles to keep, so that switching branches needs no rebuild. */

@@ -30,6 +30,7 @@ const mark = "used-by-";
 export const programs = [
   "circuits/src/prover/child.ts",
   "circuits/src/prover/thread.ts",
+  "node/src/api/postgres/catalog/main.ts",
   "node/src/runtime/cluster/external-etcd-thread.ts",
   "node/src/runtime/cluster/thread.ts",
   "node/src/runtime/miner/thread.ts",

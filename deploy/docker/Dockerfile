@@ -17,7 +17,7 @@ RUN npm install --global --ignore-scripts /package/*.tgz \
 USER 1000:1000
 ENV PYRALOG_HOME=/var/lib/pyralog NODE_COMPILE_CACHE=/tmp/compile-cache
 VOLUME /var/lib/pyralog
-EXPOSE 1317 2379 2380 2381 2382 8080 8545 9090 26656 26657 26659 26660
+EXPOSE 1317 2379 2380 2381 2382 5432 8080 8545 9090 26656 26657 26659 26660
 HEALTHCHECK --start-period=60s CMD ["node", "-e", "fetch('http://127.0.0.1:26657/livez').then((answer) => process.exit(answer.ok ? 0 : 1))"]
 ENTRYPOINT ["pyralogd"]
 CMD ["start"]

@@ -10,6 +10,7 @@ export const targetNames = [
   "etcd",
   "http2",
   "nested",
+  "postgres",
 ] as const;
 
 export type TargetName = (typeof targetNames)[number];
@@ -19,4 +20,8 @@ export function targetModule(name: TargetName): URL {
 }
 
 /** Heap limits for the targets that test memory use. */
-export const heapMegabytes: Readonly<Record<string, number>> = { http2: 128, nested: 384 };
+export const heapMegabytes: Readonly<Record<string, number>> = {
+  http2: 128,
+  nested: 384,
+  postgres: 128,
+};

@@ -31,6 +31,9 @@ tls:
   # Clients need a certificate from ca.crt; its common name is their user. Needs existingSecret.
   requireClientCertificate: false
 
+# Serves SQL to users, on the data port and to PostgreSQL's clients on port 5432.
+postgres: false
+
 # For the mode network.
 chain:
   # A volume with genesis.json, and upgrades.json if there is one: {configMap: {name: genesis}}.

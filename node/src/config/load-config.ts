@@ -10,6 +10,7 @@ import { refuseMistakes, type Mistake } from "./config-error.ts";
 import { isExplorerUntouched } from "./explorer-settings.ts";
 import { cosmosListeners } from "./listeners/cosmos-settings.ts";
 import { isEthereumUntouched } from "./listeners/ethereum-settings.ts";
+import { postgresListeners } from "./listeners/postgres-settings.ts";
 import { etcdPasswordVariable } from "./etcd-settings.ts";
 import { federationPortDefault } from "./federation-settings.ts";
 import { homePaths, networkHomeMistakes } from "./home.ts";
@@ -219,6 +220,7 @@ function conflicts(config: Config): readonly Mistake[] {
       ? [["instrumentation.prometheus_listen_addr", instrumentation.listen] as const]
       : []),
     ...clusterListeners(cluster),
+    ...postgresListeners(config.sql),
     ...(federation.listen === undefined || federation.listen.port === federationPortDefault
       ? []
       : [["federation.laddr", federation.listen] as const]),

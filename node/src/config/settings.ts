@@ -92,7 +92,7 @@ export const sectionAbout: Readonly<Record<string, string>> = {
   consensus: "Consensus timeouts. All validators should use the same values.",
   cluster: "The cluster's key-value store and its etcd API.",
   federation: "Discovery of other clusters, and replication between them.",
-  sql: "Read-only SQL over the cluster's records, on the data port.",
+  sql: "Read-only SQL over the cluster's records, on the data port and for PostgreSQL's clients.",
   backup: "Continuous backup of the cluster's records. Give every member the same settings.",
   rollup: "The rollup's sequencer.",
   instrumentation: "Prometheus metrics, under CometBFT's names.",

@@ -9,6 +9,7 @@ import { StateError } from "@pyralog/chain/merkle";
 import {
   clusterListeners,
   cosmosListeners,
+  postgresListeners,
   CommandError,
   textFromTcpAddress,
   type Config,
@@ -157,6 +158,7 @@ function addressTaken(error: unknown, config: Config): CommandError | undefined 
     ["chain.abci_laddr", config.chain.abciListen],
     ["instrumentation.prometheus_listen_addr", config.instrumentation.listen],
     ...clusterListeners(config.cluster),
+    ...postgresListeners(config.sql),
     ...cosmosListeners(config.cosmos).map(
       ({ section, listen }) => [`${section}.laddr`, listen] as const,
     ),

@@ -28,6 +28,7 @@ import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { sequencerLimits } from "#validator/sequencer";
 import { ethereumLimits } from "#api/ethereum";
+import { postgresLimits } from "#api/postgres";
 import { explorerLimits } from "#api/explorer";
 import { externalEtcdLimits } from "#cluster/external-etcd";
 import { discoveryLimits } from "#federation/discovery";
@@ -98,6 +99,7 @@ const defaults = {
   "node/api/ethereum": ethereumLimits,
   "node/api/explorer": explorerLimits,
   "node/cluster/tables": tableLimits,
+  "node/api/postgres": postgresLimits,
   "node/sql": sqlLimits,
   "node/backup": backupLimits,
 };

@@ -3,6 +3,7 @@
  * store and no user: its caller checks permissions and supplies the tables and the records. Only
  * `child/` loads DuckDB.
  */
+export { forkConfined, memoryOf, yieldToNode } from "./confinement.ts";
 export { clipped, hullOf } from "./key-ranges.ts";
 export { columnsOfView } from "./view-columns.ts";
 export { sqlLimits } from "./limits.ts";

@@ -1,7 +1,7 @@
 /** A query process, as the node sees it. DuckDB's limits are soft, so the node kills it. */
-import { fork, type ChildProcess } from "node:child_process";
-import { readFileSync } from "node:fs";
+import type { ChildProcess } from "node:child_process";
 import type { SqlConfig } from "#config";
+import { forkConfined, memoryOf } from "./confinement.ts";
 import { sqlLimits } from "./limits.ts";
 import type { FromChild, ToChild } from "./messages.ts";
 import { memoryExceeded, SqlError } from "./sql-error.ts";
@@ -25,15 +25,7 @@ export class QueryProcess {
 
   constructor(settings: SqlConfig) {
     this.#settings = settings;
-    // Withhold the node's settings, which may hold secrets.
-    const variables = Object.entries(process.env).filter(([name]) => !name.startsWith("PYRALOG_"));
-    this.#child = fork(entry, [String(settings.memoryBytesMax)], {
-      serialization: "advanced",
-      // Large pages would slow each start, and raise the resident memory.
-      execArgv: process.execArgv.filter((flag) => !flag.startsWith("--use-largepages")),
-      stdio: ["ignore", "ignore", "ignore", "ipc"],
-      env: Object.fromEntries(variables),
-    });
+    this.#child = forkConfined(entry, { args: [String(settings.memoryBytesMax)] });
     this.#child.on("message", (message: FromChild) => this.#hear(message));
     this.ended = new Promise((resolve) => {
       const end = (why: string): void => {
@@ -127,16 +119,6 @@ export class QueryProcess {
   #checkMemory(bytes: number): void {
     const { memoryBytesMax } = this.#settings;
     if (bytes > memoryBytesMax) this.kill(memoryExceeded(memoryBytesMax));
-  }
-}
-
-/** Resident bytes, now or at most. Zero without `/proc`, and for a process that has just ended. */
-function memoryOf({ pid }: ChildProcess, figure: "VmRSS" | "VmHWM"): number {
-  try {
-    const status = readFileSync(`/proc/${pid}/status`, "latin1");
-    return 1024 * Number(new RegExp(`^${figure}:\\s*(\\d+)`, "m").exec(status)?.[1] ?? 0);
-  } catch {
-    return 0;
   }
 }
 

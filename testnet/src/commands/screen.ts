@@ -28,7 +28,7 @@ export function screenFrom(facts: ScreenFacts): string {
     rule,
     cut(`DEV ONLY · funded accounts; phrases in ${home}/accounts.json`),
     ...accountLines(facts),
-    rule,
+    postgresLine(network)[0] ?? rule,
     "npx pyralog tx send bob 1.5pyr --from alice --yes     npx pyralog-testnet --help",
   ].join("\n");
 }
@@ -36,6 +36,11 @@ export function screenFrom(facts: ScreenFacts): string {
 export function explorerLine({ clusters }: NetworkFile): readonly string[] {
   const url = clusters[0]?.nodes[0]?.explorer;
   return url === undefined ? [] : [`Explorer ${url}`];
+}
+
+export function postgresLine({ clusters }: NetworkFile): readonly string[] {
+  const url = clusters[0]?.nodes[0]?.postgres;
+  return url === undefined ? [] : [`psql ${url}`];
 }
 
 function nodeLines({ network }: ScreenFacts): readonly string[] {

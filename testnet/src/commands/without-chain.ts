@@ -2,7 +2,7 @@
 import { tableFromRows } from "@pyralog/wallet-cli/render";
 import { isServing, type NetworkFile } from "#processes";
 import { nodesIn } from "./running-network.ts";
-import { explorerLine } from "./screen.ts";
+import { explorerLine, postgresLine } from "./screen.ts";
 
 const rowsMax = 12;
 
@@ -24,6 +24,7 @@ export function dataScreenFrom(network: NetworkFile, home: string): string {
       : []),
     rule,
     `etcdctl --endpoints=${first} put colour red     npx pyralog data get colour`,
+    ...postgresLine(network),
     ...(second === undefined
       ? []
       : [

@@ -29,6 +29,7 @@ export {
   nodesPerCluster,
   planNamed,
   planNodes,
+  postgresUrl,
   rpcUrl,
   settingsOf,
   type NodePlan,

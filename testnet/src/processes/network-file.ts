@@ -22,6 +22,8 @@ export interface NetworkNode {
   /** The Cosmos REST URL and gRPC `HOST:PORT`; absent in files of earlier versions. */
   readonly rest?: string;
   readonly grpc?: string;
+  /** The URL for PostgreSQL's clients; absent with an external etcd, and in earlier versions. */
+  readonly postgres?: string;
   /** The explorer's URL; absent where an earlier version wrote the file. */
   readonly explorer?: string;
   /** `NODE_ID@HOST:PORT` as a seed; absent where an earlier version wrote the file. */

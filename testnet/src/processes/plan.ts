@@ -22,6 +22,7 @@ export interface NodePlan {
   /** Cosmos REST and gRPC. */
   readonly restPort: number;
   readonly grpcPort: number;
+  readonly postgresPort: number;
 }
 
 export const basePortDefault = 26_656;
@@ -47,6 +48,9 @@ const explorerOffset = 9;
 /** REST and gRPC have no offset in the node's block, so with a low base these are added to it. */
 const restPortDefault = 1_317;
 const grpcPortDefault = 9_090;
+const postgresPortDefault = 5_432;
+/** With a low base it lies between two nodes' REST ports. */
+const postgresOffset = restPortDefault + 5;
 
 /** Plans a new network's nodes, cluster by cluster. */
 export function planNodes(options: {
@@ -120,6 +124,7 @@ export function planNode(options: {
     explorerPort: beside(explorerPortDefault, explorerOffset),
     restPort: beside(restPortDefault, restPortDefault),
     grpcPort: beside(grpcPortDefault, grpcPortDefault),
+    postgresPort: beside(postgresPortDefault, postgresOffset),
   };
 }
 
@@ -158,6 +163,10 @@ export function walletAddresses(plan: NodePlan): Record<"ethereum" | "rest" | "g
     rest: `http://127.0.0.1:${plan.restPort}`,
     grpc: `127.0.0.1:${plan.grpcPort}`,
   };
+}
+
+export function postgresUrl(plan: NodePlan): string {
+  return `postgresql://127.0.0.1:${plan.postgresPort}/pyralog`;
 }
 
 export function explorerUrl(plan: NodePlan): string {
@@ -205,6 +214,7 @@ export function settingsOf(
       .map(({ peerId, federationPort }) => `${peerId}@127.0.0.1:${federationPort}`)
       .join(","),
     "cluster.laddr": `tcp://127.0.0.1:${node.dataPort}`,
+    "sql.postgres_laddr": `tcp://127.0.0.1:${node.postgresPort}`,
     "cluster.peer_laddr": `tcp://127.0.0.1:${node.raftPort}`,
     "cluster.members":
       members.length === 1

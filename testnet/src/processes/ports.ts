@@ -45,13 +45,14 @@ async function firstTaken(options: {
   return ports.find((_, index) => free[index] !== true);
 }
 
-/** Moves each of the explorer, REST and gRPC whose port is taken; Prometheus, too, uses 9090. */
+/** Moves the ports that other programs often have: Prometheus uses 9090, and PostgreSQL 5432. */
 export async function withFreePorts<Plan extends NodePlan>(plan: Plan): Promise<Plan> {
   const moved = (await isPortFree(plan.explorerPort)) ? plan : withSpareExplorerPort(plan);
   return {
     ...moved,
     restPort: await freeFrom(plan.restPort),
     grpcPort: await freeFrom(plan.grpcPort),
+    postgresPort: await freeFrom(plan.postgresPort),
   };
 }
 

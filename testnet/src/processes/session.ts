@@ -32,6 +32,7 @@ import {
   metricsUrl,
   placeOf,
   planNamed,
+  postgresUrl,
   rpcUrl,
   walletAddresses,
   type NodePlan,
@@ -221,7 +222,7 @@ export class Session {
       metrics: metricsUrl(node),
       explorer: explorerUrl(node),
       etcd: `127.0.0.1:${node.dataPort}`,
-      ...this.#outside.get(node.name),
+      ...(this.#outside.get(node.name) ?? { postgres: postgresUrl(node) }),
       ...(hasChain(this.#network) ? walletAddresses(node) : {}),
       ...(this.#network.mode === "single"
         ? {}

@@ -264,6 +264,7 @@ export class Fleet {
       "explorer.laddr": "",
       "rest.laddr": "",
       "grpc.laddr": "",
+      "sql.postgres_laddr": "",
       ...this.#settings,
       "rpc.laddr": `tcp://127.0.0.1:${plan.rpcPort}`,
       "p2p.laddr": `tcp://127.0.0.1:${plan.p2pPort}`,

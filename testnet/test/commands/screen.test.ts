@@ -3,6 +3,7 @@ import { describe, it } from "mocha";
 import type { NetworkFile } from "@pyralog/testnet/processes";
 import {
   ethereumUrl,
+  postgresUrl,
   explorerUrl,
   planNodes,
   metricsUrl,
@@ -36,6 +37,7 @@ function aNetwork(clusters: number): NetworkFile {
           metrics: metricsUrl(plan),
           etcd: `127.0.0.1:${plan.dataPort}`,
           ethereum: ethereumUrl(plan),
+          postgres: postgresUrl(plan),
           explorer: explorerUrl(plan),
         },
       ],
@@ -78,6 +80,7 @@ describe("the screen of npm start", () => {
       "http://127.0.0.1:26687",
       "http://127.0.0.1:26690/metrics",
       "http://127.0.0.1:8545 :8555 :8565 :8575",
+      "psql postgresql://127.0.0.1:5432/pyralog",
       "DEV ONLY",
       `alice  1,000,000 PYR  ${address}`,
       `c0         10000000  AAAAAAAAAAAA  ${address}`,

@@ -35,7 +35,10 @@ async function reserveBlock(): Promise<number> {
     if (listening.status === "rejected") continue;
     const own = Array.from({ length: size - 1 }, (_, offset) => basePort + offset);
     const nodes = planNodes({ home: "", clusters: size / 10, basePort });
-    const ports = [...own, ...nodes.flatMap(({ restPort, grpcPort }) => [restPort, grpcPort])];
+    const ports = [
+      ...own,
+      ...nodes.flatMap((one) => [one.restPort, one.grpcPort, one.postgresPort]),
+    ];
     if ((await Promise.all(ports.map(isPortFree))).every(Boolean)) return basePort;
     reservation.close();
   }

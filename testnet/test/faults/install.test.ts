@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
+import pg from "pg";
 import { ownRelease, releaseName } from "@pyralog/node/config";
 import { aHome, gone, removeHome } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
@@ -37,6 +38,7 @@ describe("the installed package", function () {
   let folder = "";
   let rpc = "";
   let explorer = "";
+  let postgres = "";
   let network: ChildProcess;
 
   before(async () => {
@@ -55,7 +57,7 @@ describe("the installed package", function () {
     const [line] = await Promise.race([once(lines, "line"), once(lines, "close")]);
     const { clusters } = JSON.parse(line ?? assert.fail("the network ended before it was ready"));
     assert.equal(clusters.length, 4);
-    ({ rpc, explorer } = clusters[0].nodes[0]);
+    ({ rpc, explorer, postgres } = clusters[0].nodes[0]);
   });
 
   after(async () => {
@@ -92,6 +94,13 @@ describe("the installed package", function () {
     run(folder, "npx", "--no", "pyralog", "data", "put", "/orders/1", '{"total":0.10}');
     const query = "select sum(total) from records('/orders/')";
     assert.match(run(folder, "npx", "--no", "pyralog", "sql", query, "--json"), /\[\["0\.10"\]\]/);
+  });
+
+  it("answers a PostgreSQL client's catalog query with its optional PGlite", async () => {
+    const client = new pg.Client(`${postgres}?user=anybody`);
+    await client.connect();
+    const asked = client.query("select datname from pg_database").finally(() => client.end());
+    assert.deepEqual((await asked).rows, [{ datname: "pyralog" }]);
   });
 
   it("serves the explorer's built page", async () => {

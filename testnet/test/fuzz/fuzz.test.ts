@@ -19,6 +19,7 @@ const sliceExecutions = {
   ethereum: 30,
   etcd: 150,
   http2: 3500,
+  postgres: 2000,
   nested: 2,
 };
 const plantedBudget = { executions: 2_000_000 };

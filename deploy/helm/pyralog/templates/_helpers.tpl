@@ -67,6 +67,10 @@ PYRALOG_{{ regexReplaceAll "[.-]" . "_" | upper }}
 {{- if .Values.tls.requireClientCertificate }}
 {{- $_ := set $fixed "cluster.client_ca_file" "/run/pyralog/tls/ca.crt" }}
 {{- end }}
+{{- if .Values.postgres }}
+{{- $_ := set $fixed "sql.access" "on" }}
+{{- $_ := set $fixed "sql.postgres_laddr" (printf "%s:5432" $any) }}
+{{- end }}
 {{- if ne .Values.mode "single" }}
 {{- $_ := set $fixed "federation.laddr" (printf "%s:26659" $any) }}
 {{- $_ := set $defaults "federation.external_address" (printf "%s:26659" $host) }}

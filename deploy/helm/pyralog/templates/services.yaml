@@ -30,6 +30,9 @@ spec:
   selector: {{- include "pyralog.selector" . | nindent 4 }}
   ports:
     - { name: data, port: 2379, targetPort: data }
+    {{- if .Values.postgres }}
+    - { name: postgres, port: 5432, targetPort: postgres }
+    {{- end }}
 {{- if eq .Values.mode "network" }}
 ---
 # The chain's RPC has no TLS and no users, so it never follows service.type.

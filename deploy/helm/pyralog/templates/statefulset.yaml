@@ -72,6 +72,9 @@ spec:
             - { name: peer, containerPort: 2380 }
             - { name: bootstrap, containerPort: 2381 }
             - { name: metrics, containerPort: 26660 }
+            {{- if .Values.postgres }}
+            - { name: postgres, containerPort: 5432 }
+            {{- end }}
             {{- if ne .Values.mode "single" }}
             - { name: federation, containerPort: 26659 }
             {{- end }}

@@ -40,6 +40,9 @@ export class Passwords {
   }
 }
 
+/** All ports share one queue, as they share the process's threads. */
+export const sharedPasswords: Passwords = new Passwords();
+
 function derive(password: string, salt: Buffer): Promise<Buffer> {
   return new Promise((resolve, reject) => {
     scrypt(password, salt, hashBytes, cost, (error, derived) => {

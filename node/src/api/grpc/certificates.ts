@@ -63,13 +63,15 @@ export class TlsAcceptor {
   constructor(options: {
     readonly tls: TlsSettings;
     readonly secured: (socket: TLSSocket) => void;
+    /** For ALPN; HTTP's unless given. */
+    readonly protocols?: readonly string[];
   }) {
-    const { tls, secured } = options;
+    const { tls, secured, protocols = ["h2", "http/1.1", "http/1.0"] } = options;
     this.#tls = tls;
     this.#used = tls.current?.() ?? tls;
     this.#server = createServer({
       ...contextOf(this.#used),
-      ALPNProtocols: ["h2", "http/1.1", "http/1.0"],
+      ALPNProtocols: protocols,
       handshakeTimeout: limits.handshakeMsMax,
       requestCert: tls.clientAuthorities !== undefined,
       rejectUnauthorized: true,

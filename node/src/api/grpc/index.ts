@@ -3,7 +3,7 @@
  */
 export type { GrpcCall } from "./call.ts";
 export type { Authentication, Calls } from "./calls.ts";
-export { renewableTls, type TlsFiles, type TlsSettings } from "./certificates.ts";
+export { renewableTls, TlsAcceptor, type TlsFiles, type TlsSettings } from "./certificates.ts";
 export { GrpcServer } from "./grpc-server.ts";
 export type { HttpExchange } from "./http-exchange.ts";
 export { inSlices } from "./in-slices.ts";

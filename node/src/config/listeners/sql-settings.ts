@@ -1,5 +1,6 @@
 import { ok, refused } from "@pyralog/chain/base";
 import { count, duration, text, type ReadSetting, type Setting } from "../setting.ts";
+import { postgres, type PostgresConfig } from "./postgres-settings.ts";
 
 export interface SqlConfig {
   /** `local`: on a loopback data port only. `on`: elsewhere too, for authenticated users. */
@@ -8,6 +9,7 @@ export interface SqlConfig {
   readonly memoryBytesMax: number;
   readonly resultBytesMax: number;
   readonly queriesMax: number;
+  readonly postgres: PostgresConfig;
 }
 
 const place = { file: "config.toml", section: "sql" } as const;
@@ -49,6 +51,7 @@ export function sql(read: ReadSetting): SqlConfig {
       max: 64,
       about: "Queries that run at once; more are refused.",
     }),
+    postgres: postgres(read),
   };
 }
 

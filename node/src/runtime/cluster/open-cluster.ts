@@ -51,8 +51,11 @@ export async function openCluster(run: Run, side: ChainSide): Promise<void> {
   } catch (error) {
     const isTaken = error instanceof PortError && error.code === "LISTEN_FAILED";
     if (!isTaken || !isClusterUntouched(config)) throw error;
-    const { listen } = config.federation;
-    if (listen !== undefined && error.facts["address"] === textFromTcpAddress(listen)) throw error;
+    const others = [config.federation.listen, config.sql.postgres.listen];
+    if (
+      others.some((one) => one !== undefined && error.facts["address"] === textFromTcpAddress(one))
+    )
+      throw error;
     // Do not fail: scripts for earlier releases run several nodes on one host without setting it.
     const facts = { ...error.facts, remedy: "write a free address as cluster.laddr" };
     run.logs.module("cluster").write("warn", "no data is served here", facts);

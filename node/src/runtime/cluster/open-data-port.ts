@@ -6,6 +6,7 @@ import { isLoopback, tcpAddressFromText, textFromTcpAddress, type ClusterConfig 
 import { peerIdFromSecretKey } from "#io";
 import { clientUrlsOf, hostNamesOf, machineAddress, wildcards } from "./client-urls.ts";
 import { listenAt } from "./listening.ts";
+import { openPostgres } from "./open-postgres.ts";
 import type { ClusterOrder } from "./thread-messages.ts";
 
 type ServerOptions = Parameters<typeof createEtcdServer>[0];
@@ -34,6 +35,7 @@ export async function openDataPort(
   };
   const wasFenced = standing.isFenced;
   const first = await listen(config.listen.port);
+  const postgres = await openPostgres(order.sql, { ...served, queries });
   const { port } = first.address;
   const clientUrls = clientUrlsOf(config, { self, host, port });
   served.backend.announce({ name: order.moniker, clientUrls, peer: ownAddresses(config, self) });
@@ -48,7 +50,7 @@ export async function openDataPort(
   return {
     close: async () => {
       isClosed = true;
-      await (await current).close();
+      await Promise.all([(await current).close(), postgres?.close()]);
       await queries.close();
     },
   };

@@ -42,7 +42,13 @@ export function columnsOf(
 ): etcd.SqlResponse["columns"] {
   return Array.from({ length: result.columnCount }, (_, index) => {
     const type = result.columnType(index);
-    return { name: result.columnName(index), type: type.alias ?? type.toString() };
+    // The library's name of a list lacks the alias of its values.
+    const isJsonList =
+      "valueType" in type && type.valueType.alias === "JSON" && String(type) === "VARCHAR[]";
+    return {
+      name: result.columnName(index),
+      type: isJsonList ? "JSON[]" : (type.alias ?? String(type)),
+    };
   });
 }
 

@@ -1,6 +1,5 @@
 /** The entry of a query process. It answers one query at a time, until the node kills it. */
-import { writeFile } from "node:fs";
-import { setPriority } from "node:os";
+import { yieldToNode } from "../confinement.ts";
 import { sqlLimits } from "../limits.ts";
 import type { FromChild, QueryOrder, Reply, ToChild } from "../messages.ts";
 import { SqlError } from "../sql-error.ts";
@@ -13,7 +12,6 @@ interface Pending extends PromiseWithResolvers<Reply> {
   failure?: { readonly reason: unknown };
 }
 
-const niceness = 5;
 const isLinux = process.platform === "linux";
 const tell = (message: FromChild): void => void process.send?.(message);
 const engine = new Engine(Number(process.argv[2]));
@@ -72,14 +70,4 @@ async function serve(order: QueryOrder): Promise<void> {
 
 function reportMemory(): void {
   tell({ kind: "memory", bytes: process.memoryUsage.rss() });
-}
-
-/** Lowers this process's CPU priority, and makes it the OOM killer's first choice. */
-function yieldToNode(): void {
-  if (isLinux) writeFile("/proc/self/oom_score_adj", "1000", () => undefined);
-  try {
-    setPriority(niceness);
-  } catch {
-    // The node itself runs at a lower priority, which this process has inherited.
-  }
 }

@@ -15,6 +15,7 @@ const targets = [
   "etcd",
   "http2",
   "nested",
+  "postgres",
 ];
 const main = fileURLToPath(new URL("../../../fuzz/main.ts", import.meta.url));
 

@@ -3,9 +3,16 @@ import { existsSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { NetworkError } from "../network-error.ts";
 import type { NetworkCluster } from "../network-file.ts";
-import { isShardNode, metricsUrl, planNamed, portsOfBlock, type NodeWithPeer } from "../plan.ts";
+import {
+  isShardNode,
+  metricsUrl,
+  planNamed,
+  portsOfBlock,
+  postgresUrl,
+  type NodeWithPeer,
+} from "../plan.ts";
 import { planHomes, writeHomes } from "../planned-homes.ts";
-import { findPorts } from "../ports.ts";
+import { findPorts, withFreePorts } from "../ports.ts";
 import type { NodeReport } from "../supervisor.ts";
 
 interface Wanted {
@@ -49,7 +56,8 @@ export async function openShards(wanted: Wanted): Promise<readonly NodeWithPeer[
   );
   const first = wanted.basePort + portsOfBlock(spareNodes);
   const { basePort } = await findPorts({ clusters: names.length, basePort: first });
-  const nodes = planHomes(planNamed({ home, names, basePort }), kept);
+  const plans = await Promise.all(planNamed({ home, names, basePort }).map(withFreePorts));
+  const nodes = planHomes(plans, kept);
   await writeHomes(nodes, { mode: "federated", genesis: undefined, chainEngine: "embedded" });
   return nodes;
 }
@@ -92,6 +100,7 @@ export function describeShards(
       p2p: node.p2pPort,
       metrics: metricsUrl(node),
       etcd: `127.0.0.1:${node.dataPort}`,
+      postgres: postgresUrl(node),
       federation: `${node.peerId}@127.0.0.1:${node.federationPort}`,
     })),
   }));

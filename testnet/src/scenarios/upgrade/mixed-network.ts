@@ -138,8 +138,10 @@ export class MixedNetwork {
     });
     const tls = { "cluster.cert_file": this.certificate, "cluster.key_file": key };
     for (const node of all) {
+      // The earlier release lacks this setting.
+      const { "sql.postgres_laddr": _postgres, ...known } = settingsOf(node, all);
       const settings = {
-        ...settingsOf(node, all),
+        ...known,
         ...(node.cluster === "c0" ? tls : {}),
         "explorer.laddr": "",
         "rollup.sequencer": "false",

@@ -51,6 +51,14 @@ describe("the Helm chart", () => {
     for (const port of ports) assert.match(dockerfile, new RegExp(`^EXPOSE.* ${port}\\b`, "m"));
   });
 
+  it("opens PostgreSQL's port only on request", async () => {
+    assert.doesNotMatch(await render("members=1"), /5432|PYRALOG_SQL/);
+    const text = await render("postgres=true");
+    assert.match(text, /PYRALOG_SQL_ACCESS\s+value: "on"/);
+    assert.match(text, /PYRALOG_SQL_POSTGRES_LADDR\s+value: "tcp:\/\/0.0.0.0:5432"/);
+    assert.match(text, /name: postgres, port: 5432[^]*name: postgres, containerPort: 5432/);
+  });
+
   it("passes on settings by section or by dotted key, and the environment", async () => {
     const settings = {
       cluster: { quota_bytes: 2 ** 33 },

@@ -5,13 +5,13 @@ import { etcd, type Message } from "@pyralog/chain/codec";
 import { ClusterError, type AuthResponse } from "#cluster/mvcc";
 import type { ClusterHandler } from "../cluster-handler.ts";
 import { unary, type Caller, type Method, type Methods } from "#api/grpc";
-import { Passwords } from "../passwords.ts";
+import { sharedPasswords, type Passwords } from "../passwords.ts";
 
 /** Retries, because users and roles may change between the password check and the token. */
 const authenticationsMax = 10;
 
 export function authMethods(handler: ClusterHandler): Methods {
-  const passwords = new Passwords();
+  const passwords = sharedPasswords;
   return {
     ...switchMethods(handler),
     ...userMethods(handler, passwords),

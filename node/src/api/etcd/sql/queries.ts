@@ -76,6 +76,11 @@ export class SqlQueries {
     return runner.run({ mode, query, parameters, user, source, signal: caller.signal });
   }
 
+  /** Resolves once this member has applied all that is committed, such as a new password. */
+  catchUp(): Promise<void> {
+    return this.#handler.readBarrier();
+  }
+
   /** Throws unless this caller may use SQL on this listener. */
   admit(access: SqlAccess): void {
     this.#admitted(access);

@@ -1,0 +1,109 @@
+/** Describes and executes queries on records, with PostgreSQL's types in place of DuckDB's. */
+import type { SqlAccess, SqlQueries } from "#api/etcd";
+import type { Parameter } from "#sql";
+import { bufferOf, textOf } from "./fields.ts";
+import { anyUsesIn, withInLists, type AnyUse } from "./protocol/any-arrays.ts";
+import {
+  isBinary,
+  type Arguments,
+  type Description,
+  type Query,
+  type Rows,
+} from "./protocol/effects.ts";
+import { QueryQueue } from "./query-queue.ts";
+import { parameterItems } from "./values/arrays.ts";
+import { parameterFrom } from "./values/parameters.ts";
+import { columnFrom, rowsFrom } from "./values/rows.ts";
+import { typeOfDuckDb, typeOfOid } from "./values/types.ts";
+
+interface Asked {
+  readonly query: Query;
+  readonly access: SqlAccess;
+}
+
+/** PostgreSQL's own type for a literal in quotes. */
+const unknownOid = 705;
+
+export class Records {
+  readonly #queries: SqlQueries;
+  readonly #queue: QueryQueue;
+
+  constructor(queries: SqlQueries, runningMax: number) {
+    this.#queries = queries;
+    this.#queue = new QueryQueue(runningMax);
+  }
+
+  async describe({ query, access }: Asked): Promise<Description> {
+    const uses = untypedArraysOf(query);
+    const text = withInLists(query.text, { uses, listOf: (index) => `$${index + 1}` });
+    const parameters = query.oids.map((oid) => ({ text: null, type: typeOfOid(oid)?.duckDb }));
+    const { columns, parameterTypes } = await this.#queue.run(
+      () => this.#queries.describe({ ...access, query: text, parameters }),
+      access.caller.signal,
+    );
+    const arrays = new Set(uses.map(({ index }) => index));
+    const oids = query.oids.map((oid, index) => {
+      const type = (parameterTypes[index] ?? "") + (arrays.has(index) ? "[]" : "");
+      return isOpen(oid) ? typeOfDuckDb(type).oid : oid;
+    });
+    return { oids, columns: columns.map(columnFrom) };
+  }
+
+  async execute(asked: Asked, bound: Arguments): Promise<Rows> {
+    const { query, access } = asked;
+    const uses = untypedArraysOf(query).filter(({ index }) => !isBinary(bound.formats, index));
+    const arrays = new Set(uses.map(({ index }) => index));
+    const values = bound.values.map((value, index) => (arrays.has(index) ? undefined : value));
+    const oids = await this.#oidsFor(asked, { ...bound, values });
+    const parameters = values.map((value, index) =>
+      parameterFrom(value, { oid: oids[index] ?? 0, isBinary: isBinary(bound.formats, index) }),
+    );
+    const lists = new Map<number, string>();
+    for (const index of arrays) {
+      const value = bound.values[index];
+      const items = value === undefined ? [undefined] : parameterItems(textOf(value));
+      const list = spread(items, { index, parameters });
+      lists.set(index, items.length === 0 ? `select ${list} where false` : list);
+    }
+    const text = withInLists(query.text, { uses, listOf: (index) => lists.get(index) ?? "" });
+    const result = await this.#queue.run(
+      () => this.#queries.execute({ ...access, query: text, parameters }),
+      access.caller.signal,
+    );
+    return rowsFrom(result);
+  }
+
+  /** DuckDB reads an untyped value itself, unless it is binary or may be an array or `bytea`. */
+  async #oidsFor(asked: Asked, { values, formats }: Arguments): Promise<readonly number[]> {
+    const { oids } = asked.query;
+    const needsType = values.map((value, index) => {
+      if (value === undefined || !isOpen(oids[index] ?? 0)) return false;
+      return (
+        isBinary(formats, index) || /^(?:\{|\\x)/.test(bufferOf(value).toString("latin1", 0, 2))
+      );
+    });
+    if (!needsType.includes(true)) return oids;
+    const described = await this.describe(asked);
+    return oids.map((oid, index) =>
+      needsType[index] === true ? (described.oids[index] ?? 0) : oid,
+    );
+  }
+}
+
+function isOpen(oid: number): boolean {
+  return oid === 0 || oid === unknownOid;
+}
+
+function untypedArraysOf({ text, oids }: Query): readonly AnyUse[] {
+  return oids.some(isOpen) ? anyUsesIn(text).filter(({ index }) => isOpen(oids[index] ?? -1)) : [];
+}
+
+/** Puts the first item at the array's index, appends the others, and returns their placeholders. */
+function spread(
+  [first, ...others]: readonly (string | undefined)[],
+  { index, parameters }: { readonly index: number; readonly parameters: Parameter[] },
+): string {
+  parameters[index] = { text: first ?? null };
+  const places = others.map((item) => parameters.push({ text: item ?? null }));
+  return [index + 1, ...places].map((place) => `$${place}`).join(",");
+}

@@ -1,0 +1,49 @@
+import { count, text, type ReadSetting } from "../setting.ts";
+import { tcpAddressOrNoneFromText, type TcpAddress } from "../values.ts";
+
+export interface PostgresConfig {
+  /** Undefined if the PostgreSQL protocol is off. */
+  readonly listen: TcpAddress | undefined;
+  readonly connectionsMax: number;
+}
+
+const place = { file: "config.toml", section: "sql" } as const;
+const addressDefault = { host: "127.0.0.1", port: 5432 } as const;
+
+export function postgres(read: ReadSetting): PostgresConfig {
+  return {
+    listen: read(
+      place,
+      text("postgres_laddr", {
+        initial: `tcp://${addressDefault.host}:${addressDefault.port}`,
+        about: "Address for PostgreSQL's clients; empty disables it. The default moves if taken.",
+        wanted: 'write an address such as "tcp://127.0.0.1:5432", or "" for none',
+        parse: tcpAddressOrNoneFromText,
+      }),
+    ),
+    connectionsMax: read(
+      place,
+      count("max_connections", {
+        initial: 100,
+        min: 1,
+        max: 1000,
+        about: "PostgreSQL sessions at once; more are refused.",
+      }),
+    ),
+  };
+}
+
+/** The default address gives way to a PostgreSQL server, and to other nodes on the machine. */
+export function isPostgresMovable({ host, port }: TcpAddress): boolean {
+  return host === addressDefault.host && port === addressDefault.port;
+}
+
+/** The listener whose address must be free, if there is one. */
+export function postgresListeners(sql: {
+  readonly access: string;
+  readonly postgres: PostgresConfig;
+}): readonly (readonly [key: string, address: TcpAddress])[] {
+  const { listen } = sql.postgres;
+  const isFixed = sql.access !== "off" && listen !== undefined && !isPostgresMovable(listen);
+  return isFixed ? [["sql.postgres_laddr", listen]] : [];
+}
