@@ -83,6 +83,8 @@ export interface Table {
   get(key: Uint8Array): Promise<Uint8Array | undefined>;
   /** Entries in byte order, from a snapshot taken at the first step. */
   scan(range: KeyRange): AsyncIterable<readonly [Uint8Array, Uint8Array]>;
+  /** The same at once, for a range with a small limit. A cluster's table must have it. */
+  scanSync?(range: KeyRange): readonly (readonly [Uint8Array, Uint8Array])[];
   write(batch: readonly TableWrite[]): Promise<void>;
   /** Frees the disk space of deleted and overwritten entries. Absent if the table wastes none. */
   defragment?(): Promise<void>;

@@ -12,6 +12,10 @@ const key = (...bytes: readonly number[]): Uint8Array => Uint8Array.from(bytes);
 async function keysIn(table: Table, range: KeyRange): Promise<readonly string[]> {
   const keys: string[] = [];
   for await (const [found] of table.scan(range)) keys.push(hexFromBytes(found));
+  assert.deepEqual(
+    table.scanSync?.(range).map(([found]) => hexFromBytes(found)),
+    keys,
+  );
   return keys;
 }
 

@@ -1,5 +1,5 @@
 /** A table with failpoints around every batch, named by the keys in it. */
-import { bytesFromText, equalBytes } from "@pyralog/chain/base";
+import { defined, bytesFromText, equalBytes } from "@pyralog/chain/base";
 import type { KeyRange, Table, TableWrite } from "@pyralog/node/ports";
 import type { FailingOperation } from "./names.ts";
 import type { Trap } from "./trap.ts";
@@ -25,6 +25,10 @@ export class FailingTable implements Table {
 
   scan(range: KeyRange): AsyncIterable<readonly [Uint8Array, Uint8Array]> {
     return this.#table.scan(range);
+  }
+
+  scanSync(range: KeyRange): readonly (readonly [Uint8Array, Uint8Array])[] {
+    return defined(this.#table.scanSync?.(range), "the engine scans synchronously");
   }
 
   write(batch: readonly TableWrite[]): Promise<void> {

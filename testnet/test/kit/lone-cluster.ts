@@ -35,7 +35,7 @@ export class LoneCluster implements ClusterBackend {
     };
     this.#members = [this.#member];
     this.#clock.promote(performance.now());
-    this.#expiry = setInterval(() => this.#expire(), 200).unref();
+    this.#expiry = setInterval(() => this.#lead(), 200).unref();
   }
 
   stop(): void {
@@ -141,7 +141,9 @@ export class LoneCluster implements ClusterBackend {
     }
   }
 
-  #expire(): void {
+  #lead(): void {
+    const batch = this.machine.tables.indexes.nextBatch();
+    if (batch) void this.propose({ tables: { ...etcd.tablesCommandWire.empty(), batch } });
     for (const id of this.#clock.expired(performance.now())) {
       void this.propose({ leaseRevoke: { id }, decidedAt: this.#index });
     }

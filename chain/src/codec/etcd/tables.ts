@@ -119,12 +119,18 @@ export const tableCatalogWire = message("pyralog.cluster.TableCatalog", {
   tables: repeated(1, tableWire),
 });
 
-/** Indexes the keys from `from` to `to`, if the build has come that far. */
+/** An index is built in the order of keys, and of each key's revisions. */
+export const indexPositionWire = message("pyralog.cluster.IndexPosition", {
+  key: bytes(1),
+  revision: safeUint64(2),
+});
+
+/** Indexes the versions from `from` up to `to`, if the build is at `from`. */
 const indexBatchWire = message("pyralog.cluster.IndexBatch", {
   index: safeUint64(1),
-  from: bytes(2),
-  /** Empty for the end of the prefix. */
-  to: bytes(3),
+  from: optional(2, indexPositionWire),
+  /** Absent for the end of the prefix. */
+  to: optional(3, indexPositionWire),
   keys: safeUint64(4),
 });
 export type IndexBatch = MessageValue<typeof indexBatchWire>;

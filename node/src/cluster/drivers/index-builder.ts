@@ -2,6 +2,7 @@
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType } from "#cluster/mvcc";
 import type { Group } from "./group.ts";
+import { clusterLimits } from "./limits.ts";
 import type { SavedState } from "./saved-state.ts";
 
 export class IndexBuilder {
@@ -16,6 +17,8 @@ export class IndexBuilder {
   tick(): void {
     const { tables, alarms } = this.#parts.state.machine;
     if (this.#isBusy || alarms.raised(alarmType.noSpace).length > 0) return;
+    // The entries are in memory until a checkpoint has written them.
+    if (tables.indexes.unsavedBytes > 2 * clusterLimits.checkpointBytes) return;
     const batch = tables.indexes.nextBatch();
     if (batch !== undefined) void this.#propose(batch);
   }

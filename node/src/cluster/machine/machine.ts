@@ -123,7 +123,7 @@ export class KeyValueMachine {
     this.identity = new ClusterIdentity(this.#notes);
     this.#keyspace = { versions: this.#versions, leases: this.leases };
     this.reads = new SnapshotReads(this.#keyspace);
-    this.tables = new Tables({ store: this.#notes, map: this.#map, versions: this.#versions });
+    this.tables = new Tables({ ...this.#keyspace, committed, store: this.#notes, map: this.#map });
     this.auth = new Auth(this.#notes, level);
     const keyspace = this.#keyspace;
     const shared = { store: this.#notes, keyspace, endRevision: () => this.#endRevision() };
@@ -274,8 +274,8 @@ export class KeyValueMachine {
 
   /** Bytes that the next checkpoint would write; used to decide when to make one. */
   get unsavedBytes(): number {
-    const mapBytes = this.#savedMap?.unsavedBytes ?? 0;
-    return this.#versions.unsavedBytes + this.replicas.log.store.unsavedBytes + mapBytes;
+    const otherBytes = (this.#savedMap?.unsavedBytes ?? 0) + this.tables.indexes.unsavedBytes;
+    return this.#versions.unsavedBytes + this.replicas.log.store.unsavedBytes + otherBytes;
   }
 
   /** A first-level release would let it go stale, and an external etcd has no room for it. */
@@ -288,7 +288,6 @@ export class KeyValueMachine {
     assert(!this.#isSaving, "changes are taken once those before are saved");
     assert(!this.#versions.hasChanges, "changes are taken between entries");
     this.#isSaving = true;
-    this.tables.indexes.saveSizes();
     this.shards.save();
     const { revision, compactRevision, cleanedRevision, purgedRevision, gaps, storage } =
       this.#versions;
@@ -298,6 +297,7 @@ export class KeyValueMachine {
       storage.takeWrites(isWhole),
       this.outside.takeWrites(),
       this.replicas.takeWrites(isWhole),
+      this.tables.indexes.takeWrites(),
       this.#savedMap?.takeWrites() ?? nothingUnsaved,
     ];
     const writes = [

@@ -83,6 +83,7 @@ export {
   outsideKey,
   primaryRange,
   replicaKeyPrefix,
+  secondaryLetter,
   stateKey,
   tableKeyBytesMax,
   versionKey,

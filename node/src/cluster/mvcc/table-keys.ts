@@ -15,9 +15,13 @@ const letters = {
   outside: "o",
   replica: "r",
   version: "v",
+  secondary: "w",
   index: "x",
 } as const;
 const versionLetter = letters.version.charCodeAt(0);
+
+/** Starts the key of each entry of a table's secondary index. */
+export const secondaryLetter: string = letters.secondary;
 
 export const versionKeyBytes: number = letterBytes + 12;
 
@@ -79,6 +83,7 @@ export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
   const letter = String.fromCharCode(key[0] ?? 0);
   if (letter === letters.version) return "version";
   if (letter === letters.index) return "index";
+  if (letter === letters.secondary) return "secondary";
   if (letter === letters.note) return "note";
   if (letter === letters.map) return "map";
   if (letter === letters.longNote) return "longNote";

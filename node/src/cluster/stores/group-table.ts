@@ -2,7 +2,7 @@
  * One Raft group's state table. A received state is written beside the current one and replaces it
  * in a single batch, so a crash leaves one of the two intact.
  */
-import { concatBytes } from "@pyralog/chain/base";
+import { concatBytes, defined } from "@pyralog/chain/base";
 import type { KeyRange, Table, TableWrite } from "#ports";
 
 type TableEntry = readonly [key: Uint8Array, value: Uint8Array];
@@ -38,12 +38,19 @@ export class GroupTable {
   }
 
   /** Keeps reading the currently active generation, even after it is replaced. */
-  reader(): Required<Pick<Table, "getSync" | "borrowSync">> {
+  reader(): Required<Pick<Table, "getSync" | "borrowSync" | "scanSync">> {
     const [table, prefix] = [this.#table, this.#prefix];
     const getSync = (key: Uint8Array): Uint8Array | undefined =>
       table.getSync(concatBytes([prefix, key]));
-    if (table.borrowSync === undefined) return { getSync, borrowSync: getSync };
-    return { getSync, borrowSync: (key) => table.borrowSync?.(concatBytes([prefix, key])) };
+    const scanSync = ({ from, to, ...rest }: KeyRange): readonly TableEntry[] => {
+      const range = rangeOf(prefix, { from, to: defined(to, "the range has an end") });
+      const entries = defined(table.scanSync?.({ ...rest, ...range }), "the engine scans at once");
+      return entries.map(([key, value]) => [key.subarray(generationBytes), value]);
+    };
+    if (table.borrowSync === undefined) return { getSync, scanSync, borrowSync: getSync };
+    const borrowSync = (key: Uint8Array): Uint8Array | undefined =>
+      table.borrowSync?.(concatBytes([prefix, key]));
+    return { getSync, scanSync, borrowSync };
   }
 
   /** @yields the entries of the range, or all, in byte order, as of the first iteration */

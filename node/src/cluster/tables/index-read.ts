@@ -11,8 +11,9 @@ import {
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { RecordFields, tableLimits } from "#cluster/columns";
-import { isInside, keyRange, spanOf, type StoredMap, type Versions } from "#cluster/mvcc";
-import { entriesOf, shortened, sortKeyOf, stampOf, type IndexedColumn } from "./index-entries.ts";
+import { isInside, keyRange, spanOf, type Versions } from "#cluster/mvcc";
+import type { EntryStore } from "./entry-store.ts";
+import { partsOf, shortened, sortKeyOf, stampOf, type IndexedColumn } from "./index-entries.ts";
 
 /** It names the index by what it holds, so a shard with an older definition cannot mistake it. */
 export const indexReadWire = message("pyralog.cluster.IndexRead", {
@@ -30,7 +31,7 @@ export const indexReadWire = message("pyralog.cluster.IndexRead", {
 export type IndexRead = MessageValue<typeof indexReadWire>;
 
 export const indexPageWire = message("pyralog.cluster.IndexPage", {
-  /** False if the index is missing, is being built, or is younger than the revision. */
+  /** False if the index is missing, or is being built. */
   isUsable: bool(1),
   /** An encoded RangeResponse with records only. */
   records: bytes(2),
@@ -67,29 +68,28 @@ function isOpen({ sortKey, isInclusive }: Bound): boolean {
 
 interface Source {
   readonly index: IndexedColumn;
-  readonly map: StoredMap;
+  readonly entries: EntryStore;
   readonly versions: Versions;
 }
 
 /** Records come in the order of their values, then of their keys, each once. */
 export function readPage(source: Source, read: IndexRead): IndexPage {
-  const { index, map, versions } = source;
-  const head = entriesOf(index.id);
-  const entries = { from: head + latin1FromBytes(read.from), to: head + latin1FromBytes(read.to) };
+  const { index, entries, versions } = source;
+  const { head } = index;
+  const bounds = { from: head + latin1FromBytes(read.from), to: head + latin1FromBytes(read.to) };
   const range = keyRange(read.key, read.rangeEnd);
   const writer = new Writer();
   const missesMax = versions.cache.misses + pageMisses;
   let [count, next] = [0, ""];
-  for (const [entry, stamp] of map.within(entries)) {
+  for (const entry of entries.within(bounds)) {
     const isFull = count++ === tableLimits.batchKeysMax || versions.cache.misses >= missesMax;
     if (isFull || writer.position >= tableLimits.batchBytesMax) {
-      next = entry.slice(head.length);
+      next = entry[0].slice(head.length);
       break;
     }
-    const end = entry.indexOf("\0", head.length);
-    const [sortKey, key] = [entry.slice(head.length, end), entry.slice(end + 1)];
-    if (!isInside(range, key)) continue;
-    const record = recordOf(source, { sortKey, key, stamp, revision: read.revision });
+    const parts = partsOf(index, entry);
+    if (!isInside(range, parts.key)) continue;
+    const record = recordOf(source, { ...parts, revision: read.revision });
     if (record === undefined) continue;
     writer.uint32(recordTag);
     writer.bytes(record);

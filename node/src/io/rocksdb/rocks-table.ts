@@ -147,6 +147,16 @@ export class RocksTable implements Table {
     }
   }
 
+  scanSync(range: KeyRange): readonly (readonly [Uint8Array, Uint8Array])[] {
+    this.#assertOpen();
+    try {
+      const entries: Iterable<Entry> = this.#database.getRange(rangeOptions(range));
+      return Array.from(entries, ({ key, value }) => [key, value] as const);
+    } catch (error) {
+      throw this.#portError(error);
+    }
+  }
+
   /** Reads as much as time allows, so that RocksDB's checksums detect corruption early. */
   async readOver(msMax: number): Promise<void> {
     const end = performance.now() + msMax;

@@ -1,12 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import {
-  parseColumnType,
-  RecordFields,
-  sortKeyFromLiteral,
-  valueFromJson,
-} from "#cluster/columns";
+import { parseColumnType, RecordFields, sortKeyFromLiteral, valueFromJson } from "#cluster/columns";
 import { spanOf } from "#cluster/mvcc";
 
 function converted(type, json) {
@@ -15,6 +10,8 @@ function converted(type, json) {
 }
 
 const order = (one, other) => Number(one > other) - Number(one < other);
+const zoned = (ms, hours) =>
+  new Date(ms + hours * 3_600_000).toISOString().replace("Z", `+0${hours}:00`);
 const keyOf = (type, text) => sortKeyFromLiteral(parseColumnType(type), text).value;
 
 describe("a column's type", () => {
@@ -124,12 +121,12 @@ describe("sort keys", () => {
 
   it("compare as instants do, in any zone", () => {
     const instant = fc.integer({ min: -3e13, max: 2e14 });
-    const zoned = (ms, hours) =>
-      new Date(ms + hours * 3_600_000).toISOString().replace("Z", `+0${hours}:00`);
     fc.assert(
       fc.property(fc.tuple(instant, fc.integer({ min: -1500, max: 1500 }), fc.nat(9)), (drawn) => {
         const [ms, later, hours] = drawn;
-        const keys = [zoned(ms, hours), zoned(ms + later, 0)].map((one) => keyOf("timestamptz", one));
+        const keys = [zoned(ms, hours), zoned(ms + later, 0)].map((one) =>
+          keyOf("timestamptz", one),
+        );
         assert.equal(order(...keys), order(0, later));
       }),
     );

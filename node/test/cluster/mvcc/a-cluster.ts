@@ -96,7 +96,15 @@ export class Cluster {
   }
 
   #open(): KeyValueMachine {
-    const committed = { getSync: (key: Uint8Array) => this.#engine.get(hexFromBytes(key)) };
+    const committed = {
+      getSync: (key: Uint8Array) => this.#engine.get(hexFromBytes(key)),
+      scanSync: ({ from, to, limit }) => {
+        const [first, end] = [hexFromBytes(from), hexFromBytes(to)];
+        const keys = [...this.#engine.keys()].filter((key) => key >= first && key < end);
+        const run = keys.toSorted((one, other) => (one < other ? -1 : 1)).slice(0, limit);
+        return run.map((key) => [bytesFromHex(key), this.#engine.get(key)]);
+      },
+    };
     return new KeyValueMachine({ committed, cacheBytes: this.#cacheBytes });
   }
 }

@@ -35,7 +35,7 @@ export function keysByIndex(machine, { column = "n", lower, upper, revision = ma
     bound && { ...bound, sortKey: sortKeyFromLiteral(parseColumnType(type), bound.value).value };
   const bounds = boundsOf({ lower: boundOf(lower), upper: boundOf(upper) });
   const keys = [];
-  for (let { from } = bounds; ; ) {
+  for (let { from } = bounds; ;) {
     const range = { key: prefix, rangeEnd: Uint8Array.of(0) };
     const read = { ...bounds, ...range, from, prefix, column, type, revision };
     const { isUsable, records, next } = machine.tables.indexes.read(read);

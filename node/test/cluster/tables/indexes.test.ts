@@ -7,7 +7,7 @@ import {
   keyspaceKeys,
   Notes,
   PageCache,
-  rangeUnder,
+  kindOfEntry,
   spanOf,
   StoredMap,
   Versions,
@@ -45,6 +45,11 @@ function clean({ machine }) {
   while (machine.clean(50));
 }
 
+function savedEntries(cluster) {
+  cluster.save();
+  return cluster.entries().filter(([key]) => kindOfEntry(key) === "secondary").length;
+}
+
 function putMany(cluster, { client, keys, valueOf }) {
   const puts = keys.map((key) => ({
     key: bytesFromText(key),
@@ -73,7 +78,9 @@ class Run {
 
   aNumber = () => this.prng.below(12) - 4;
   aText = () => `${this.prng.chance(1, 4) ? long : ""}${this.aNumber()}`;
-  aKey = () => `${this.prng.chance(1, 12) ? "/q/" : "/p/"}${this.prng.below(25)}`;
+  aKey = () => `${this.prng.chance(1, 12) ? "/q/" : "/p/"}${this.prng.below(25)}${this.aTail()}`;
+  /** Longer than the engine's keys. */
+  aTail = () => (this.prng.chance(1, 15) ? "k".repeat(5000) + this.prng.below(2) : "");
 
   aRecord = () => {
     const odd = ["{}", '{"n":null}', '{"n":2.5}', "7", ""][this.prng.below(30)];
@@ -146,11 +153,15 @@ class Run {
     const isWithin = (value) =>
       (lower === undefined || value > low || (lower.isInclusive && value === low)) &&
       (upper === undefined || value < high || (upper.isInclusive && value === high));
-    const { kvs } = cluster.machine.range(aRange(["/p/", "/p0"], { revision: BigInt(revision) })).value;
+    const { kvs } = cluster.machine.range(
+      aRange(["/p/", "/p0"], { revision: BigInt(revision) }),
+    ).value;
     const values = new Map(kvs.map((record) => [textFromBytes(record.key), this.valueOf(record)]));
     const expected = [...values].filter(([, value]) => value !== undefined && isWithin(value));
     // Only a text that is longer than the index keeps may be found in vain.
-    const exact = found.filter((key) => !`${values.get(key)}`.startsWith(long) || isWithin(values.get(key)));
+    const exact = found.filter(
+      (key) => !`${values.get(key)}`.startsWith(long) || isWithin(values.get(key)),
+    );
     assert.deepEqual(exact.toSorted(), expected.map(([key]) => key).toSorted());
     this.compared++;
   }
@@ -176,13 +187,13 @@ describe("a secondary index", () => {
         cluster.tell(aPut("last"));
         cluster.tell(aCompaction(cluster.machine.revision));
         clean(cluster);
-        assert.equal(cluster.machine.tables.indexes.bytes, 0);
+        assert.deepEqual([cluster.machine.tables.indexes.bytes, savedEntries(cluster)], [0, 0]);
       }),
       { numRuns: 8 },
     );
   });
 
-  it("is used once it is built, from the revision of its creation on", () => {
+  it("is used once it is built, also at revisions from before it", () => {
     const cluster = aCluster();
     putMany(cluster, { client: 1, keys: numbered(1200), valueOf: () => '{"n":1}' });
     cluster.tell(aPut('/p/0={"n":2}'));
@@ -192,26 +203,42 @@ describe("a secondary index", () => {
     // A new leader may propose a batch again.
     for (let times = 0; times < 2; times++) cluster.tell(aCommand({ batch }));
     const [{ state, keysDone, keysTotal }] = cluster.machine.tables.describe(table).indexes;
-    assert.deepEqual([state, keysDone, keysTotal], ["building", 512, 1200]);
+    assert.deepEqual([state, keysDone, keysTotal], ["building", 511, 1200]);
     assert.equal(keysByIndex(cluster.machine, equalTo(1)), undefined);
     cluster.tell(aDelete("/p/999"));
     build(cluster);
-    const counts = [2, 3, 4].map((revision) => keysByIndex(cluster.machine, { ...equalTo(1), revision })?.length);
-    assert.deepEqual(counts, [undefined, 1199, 1198]);
+    const counts = [2, 3, 4].map(
+      (revision) => keysByIndex(cluster.machine, { ...equalTo(1), revision })?.length,
+    );
+    assert.deepEqual(counts, [1200, 1199, 1198]);
   });
 
-  it("makes no revision, key or event, counts toward the quota, and frees its pages", () => {
+  it("is built in short entries through one key's long history", () => {
+    const cluster = aCluster();
+    for (let n = 0; n < 1100; n++) cluster.tell(aPut(`/p/hot={"n":${n % 2}}`));
+    cluster.tell(defining(cluster.machine, aTable({ indexes: ["n"] })));
+    build(cluster, 2);
+    cluster.tell(aPut('/p/hot={"n":2}'));
+    assert.equal(keysByIndex(cluster.machine, {}), undefined);
+    build(cluster, 1);
+    const at = (revision) =>
+      [0, 1, 2].map((n) => keysByIndex(cluster.machine, { ...equalTo(n), revision }).length);
+    assert.deepEqual(
+      [at(2), at(601), at(1102), savedEntries(cluster)],
+      [[1, 0, 0], [0, 1, 0], [0, 0, 1], 3],
+    );
+  });
+
+  it("makes no revision, key or event, counts toward the quota, and frees its entries", () => {
     const cluster = aCluster();
     putMany(cluster, { client: 1, keys: numbered(1000), valueOf: () => '{"n":1}' });
     const { revision, sizeInUseBytes } = cluster.machine;
     const watcher = cluster.machine.watch(aWatch(["\0", "\0"]), () => undefined);
-    const pages = () => (cluster.save(), cluster.primaryEntries().length);
-    const before = pages();
     cluster.tell(defining(cluster.machine, aTable({ indexes: ["n"] })));
     build(cluster);
     assert.deepEqual([cluster.machine.revision, taken(watcher)], [revision, []]);
     assert.equal(cluster.machine.range(aRange(["\0", "\0"])).value.count, 1000n);
-    assert.ok(pages() > before + 10);
+    assert.equal(savedEntries(cluster), 1000);
     const grown = cluster.machine.sizeInUseBytes;
     cluster.restart();
     assert.ok(grown > sizeInUseBytes + 20_000 && cluster.machine.sizeInUseBytes === grown);
@@ -220,20 +247,28 @@ describe("a secondary index", () => {
     cluster.save();
     cluster.restart();
     clean(cluster);
-    // The last index's id stays, and the map's own entries.
-    assert.ok(pages() <= before + 2);
+    assert.equal(savedEntries(cluster), 0);
   });
 
   it("follows versions that arrive late, and those that are purged", () => {
     const committed = { getSync: () => undefined };
     const storage = { committed, cache: new PageCache(), keys: keyspaceKeys, savesIndex: false };
     const [versions, map] = [new Versions(storage), new StoredMap(committed)];
-    const tables = new Tables({ store: new Notes(), map, versions });
+    const tables = new Tables({ committed, store: new Notes(), map, versions });
     finish(tables.apply({ change: { after: aTable({ indexes: ["n"] }) } }));
+    finish(tables.apply({ batch: tables.indexes.nextBatch() }));
     versions.skipTo(10);
     // All ask for the same place within their revision.
-    for (const [key, main, n] of [["/p/a", 3, 1], ["/p/b", 3, 1], ["/p/b", 3, 2], ["/p/a", 7, 2]]) {
-      const record = { key: spanOf(bytesFromText(key)), value: spanOf(bytesFromText(`{"n":${n}}`)) };
+    for (const [key, main, n] of [
+      ["/p/a", 3, 1],
+      ["/p/b", 3, 1],
+      ["/p/b", 3, 2],
+      ["/p/a", 7, 2],
+    ]) {
+      const record = {
+        key: spanOf(bytesFromText(key)),
+        value: spanOf(bytesFromText(`{"n":${n}}`)),
+      };
       const version = (versions.history(key)?.count ?? 0) + 1;
       versions.insert(key, { ...record, main, sub: 0, version, createRevision: 3, lease: 0n });
     }
@@ -242,6 +277,7 @@ describe("a secondary index", () => {
     assert.deepEqual([at(2, 1), at(3, 1), at(3, 2)], [[], ["/p/a"], ["/p/b"]]);
     assert.deepEqual([at(7, 1), at(7, 2)], [[], ["/p/a", "/p/b"]]);
     finish(versions.purge({ from: "/p/", to: "/p0" }, { max: 100 }));
-    assert.deepEqual([tables.indexes.bytes, map.first(rangeUnder("x"))], [0, undefined]);
+    const entries = [...tables.indexes.takeWrites().writes].filter(({ value }) => value);
+    assert.deepEqual([tables.indexes.bytes, entries], [0, []]);
   });
 });

@@ -14,7 +14,12 @@ async function restore(cluster, { name, pieces }) {
   const id = BigInt(memberIdOf(name));
   const member = { ...etcd.memberWire.empty(), id, name, peerUrls: [addressOf(name)] };
   const ports = cluster.world.boot(name);
-  await restoreState({ ...ports, table: ports.table("cluster"), file: ReadableStream.from(pieces), member });
+  await restoreState({
+    ...ports,
+    table: ports.table("cluster"),
+    file: ReadableStream.from(pieces),
+    member,
+  });
   await cluster.start(name);
 }
 
@@ -29,7 +34,9 @@ describe("an index in a cluster", () => {
       await until(() => cluster.member("m0").machine.features.level === 2);
       const leads = (name) => cluster.member(name).status().leader === BigInt(memberIdOf(name));
       const first = cluster.names.find(leads);
-      const [leader, other] = [first, cluster.names.find((name) => name !== first)].map((name) => cluster.member(name));
+      const [leader, other] = [first, cluster.names.find((name) => name !== first)].map((name) =>
+        cluster.member(name),
+      );
       const puts = Array.from({ length: 4000 }, (_, at) => ({
         key: bytesFromText(`/p/${at}`),
         value: bytesFromText(`{"n":${at % 1000}}`),

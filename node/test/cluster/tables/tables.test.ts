@@ -44,7 +44,8 @@ describe("a table's definition", () => {
   it("is refused beyond the limits, to which nested prefixes add up", () => {
     const indexes = columns(16).map((column) => column.split(":")[0]);
     const cluster = withTables(aTable({ columns: columns(16), indexes }));
-    const another = (prefix) => defining(cluster.machine, aTable({ name: "u", prefix, indexes: ["n"] }));
+    const another = (prefix) =>
+      defining(cluster.machine, aTable({ name: "u", prefix, indexes: ["n"] }));
     assert.equal(cluster.tell(another("/")), "TABLES_TOO_MANY");
     assert.equal(cluster.tell(another("/p/x")), "TABLES_TOO_MANY");
     cluster.do("nothing", another("/q/"));
@@ -85,7 +86,8 @@ describe("a strict table", () => {
   it("names the field, the table and the key, but not the value", () => {
     const { tables } = withTables(strict).machine;
     const put = { ...etcd.putRequestWire.empty(), key: bytesFromText("/p/é") };
-    const detailOf = (value) => tables.refusalOf({ put: { ...put, value: bytesFromText(value) } }).detail;
+    const detailOf = (value) =>
+      tables.refusalOf({ put: { ...put, value: bytesFromText(value) } }).detail;
     assert.deepEqual(["[]", '{"n":null}', '{"n":1,"note":7}'].map(detailOf), [
       'the value must be a JSON object (table t, key "/p/é")',
       'the field "n" must not be missing or null (table t, key "/p/é")',

@@ -201,6 +201,12 @@ class MountedTable implements Table {
       yield [passing.copy(key), passing.copy(value)];
   }
 
+  scanSync(range: KeyRange): readonly Entry[] {
+    this.#refuseClosed();
+    const entries = entriesIn(this.#table, range);
+    return entries.map(([key, value]) => [passing.copy(key), passing.copy(value)]);
+  }
+
   write(batch: readonly TableWrite[]): Promise<void> {
     const copies = this.#copies;
     const copy = batch.map(({ key, value }) =>

@@ -2,10 +2,10 @@
 import { bytesFromText, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { RecordFields, sortKeyFromLiteral, tableLimits, type ColumnType } from "#cluster/columns";
-import { spanOf, type KeyRange } from "#cluster/mvcc";
+import { endless, isSingle, spanOf, type KeyRange } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
 import { columnsOf, invalid, quoted, sortKeyOf } from "#cluster/tables";
-import type { IndexLookup, ValueBound } from "./open-index.ts";
+import type { Lookup } from "#sql";
 
 interface Condition extends etcd.FindCondition {
   /** Undefined for the record's key. */
@@ -13,8 +13,6 @@ interface Condition extends etcd.FindCondition {
   readonly sortKey: string;
   readonly holds: (own: string, operand: string) => boolean;
 }
-
-type Lookup = Pick<IndexLookup, "column" | "lower" | "upper">;
 
 const operators = new Map<string, Condition["holds"]>([
   ["=", (own, operand) => own === operand],
@@ -48,52 +46,38 @@ export class Conditions {
 
   /** At least the keys that may match. */
   get range(): KeyRange {
-    const whole = rangeOfPrefix(latin1FromBytes(this.#table.prefix));
-    const { lower, upper } = this.#limitsOf("key");
-    const [from, to] = [
-      lower?.sortKey ?? "",
-      upper === undefined ? whole.to : `${upper.sortKey}\0`,
-    ];
-    return { from: from > whole.from ? from : whole.from, to: to < whole.to ? to : whole.to };
+    return this.#boundsOf("key", rangeOfPrefix(latin1FromBytes(this.#table.prefix)));
   }
 
   /** The indexes that narrow the search, the most promising first. One key needs none. */
   get lookups(): readonly Lookup[] {
-    if (this.#rankOf("key") === equalRank) return [];
+    const { range } = this;
+    if (isSingle(range)) return [];
     return this.#table.indexes
-      .map(({ column }) => ({ column, rank: this.#rankOf(column) }))
-      .filter(({ rank }) => rank > 0)
-      .toSorted((one, other) => other.rank - one.rank)
-      .map(({ column }) => {
-        const { lower, upper } = this.#limitsOf(column);
-        return { column, lower: lower && boundOf(lower), upper: upper && boundOf(upper) };
-      });
+      .map(({ column }) => ({
+        column,
+        range,
+        bounds: this.#boundsOf(column, { from: "", to: endless }),
+      }))
+      .filter(({ bounds }) => rankOf(bounds) > 0)
+      .toSorted((one, other) => rankOf(other.bounds) - rankOf(one.bounds));
   }
 
-  #rankOf(column: string): number {
-    if (this.#all.some((one) => one.column === column && one.operator === "=")) return equalRank;
-    const { lower, upper } = this.#limitsOf(column);
-    return Number(lower !== undefined) + Number(upper !== undefined);
-  }
-
-  /** The tightest conditions from below and from above. */
-  #limitsOf(column: string): { lower: Condition | undefined; upper: Condition | undefined } {
-    const own = this.#all
-      .filter((one) => one.column === column)
-      .toSorted(
-        (one, other) => Number(one.sortKey > other.sortKey) - Number(one.sortKey < other.sortKey),
-      );
-    return {
-      lower: own.findLast(({ operator }) => operator === "=" || operator.startsWith(">")),
-      upper: own.find(({ operator }) => operator === "=" || operator.startsWith("<")),
-    };
+  /** The sort keys within `whole` that the conditions on the column leave. */
+  #boundsOf(column: string, whole: KeyRange): KeyRange {
+    let { from, to } = whole;
+    for (const { operator, sortKey } of this.#all.filter((one) => one.column === column)) {
+      const lower = operator === ">" ? `${sortKey}\0` : sortKey;
+      const upper = operator === "<" ? sortKey : `${sortKey}\0`;
+      if (/^[=>]/.test(operator) && lower > from) from = lower;
+      if (/^[=<]/.test(operator) && upper < to) to = upper;
+    }
+    return { from, to };
   }
 }
 
-const equalRank = 3;
-
-function boundOf({ value, operator }: Condition): ValueBound {
-  return { value, isInclusive: operator.endsWith("=") };
+function rankOf(bounds: KeyRange): number {
+  return isSingle(bounds) ? 3 : Number(bounds.from !== "") + Number(bounds.to !== endless);
 }
 
 function checked(table: etcd.Table, condition: etcd.FindCondition): Condition {

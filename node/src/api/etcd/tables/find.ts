@@ -1,5 +1,6 @@
 /** Finds a table's records at one revision, through an index where one serves the conditions. */
 import { setImmediate } from "node:timers/promises";
+import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { Caller } from "#api/grpc";
 import { RecordFields } from "#cluster/columns";
@@ -33,17 +34,13 @@ export async function* findRecords(
   const conditions = new Conditions(table, request.conditions);
   if (request.revision < 0n) throw invalid("a revision is a positive number");
   const revisions = request.revision === 0n ? [] : [{ shard: "", revision: request.revision }];
-  const snapshot = await openSnapshot(handler, {
-    prefixes: [table.prefix],
-    revisions,
-    caller,
-  });
+  const snapshot = await openSnapshot(handler, { prefixes: [table.prefix], revisions, caller });
   try {
     const header = handler.header(Number(snapshot.revisions[0]?.revision));
     const pick = pickerOf({ table, request, conditions });
     let page = { ...etcd.findResponseWire.empty(), header };
     let [left, sentMs] = [request.limit || Infinity, performance.now()];
-    for await (const { kvs, index } of candidatesOf(snapshot)) {
+    for await (const { kvs, index } of candidatesOf(snapshot, { table, conditions })) {
       page = { header, index, examined: page.examined + kvs.length, ...pick(kvs, left) };
       left -= page.kvs.length;
       if (left === 0) break;
@@ -78,8 +75,34 @@ function pickerOf(
 }
 
 /** @yields every matching record once, among others */
-async function* candidatesOf(snapshot: Snapshot): AsyncGenerator<Candidates> {
-  for await (const page of snapshot.pages(0)) {
-    yield { kvs: etcd.rangeResponseWire.decode(page).kvs, index: "" };
+async function* candidatesOf(
+  snapshot: Snapshot,
+  { table, conditions }: { readonly table: etcd.Table; readonly conditions: Conditions },
+): AsyncGenerator<Candidates> {
+  let { from } = conditions.range;
+  const { to } = conditions.range;
+  if (from >= to) return;
+  let hasFound = false;
+  for (const lookup of conditions.lookups) {
+    let isUsable = true;
+    for await (const page of snapshot.lookup(0, { ...lookup, table })) {
+      isUsable = page !== undefined;
+      if (page === undefined) break;
+      const { kvs } = etcd.rangeResponseWire.decode(page);
+      // Shards come in key order, so a scan can go on where one cannot use the index.
+      for (const { key } of kvs) from = maxOf(from, `${latin1FromBytes(key)}\0`);
+      hasFound ||= kvs.length > 0;
+      yield { kvs, index: lookup.column };
+    }
+    if (isUsable) return;
+    if (hasFound) break;
   }
+  for await (const page of snapshot.pages(0, { ranges: from < to ? [{ from, to }] : [] })) {
+    const { kvs } = etcd.rangeResponseWire.decode(page);
+    yield { kvs: kvs.filter(({ key }) => latin1FromBytes(key) >= from), index: "" };
+  }
+}
+
+function maxOf(one: string, other: string): string {
+  return one > other ? one : other;
 }

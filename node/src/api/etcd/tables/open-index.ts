@@ -2,22 +2,15 @@
 import { setImmediate } from "node:timers/promises";
 import { bytesFromLatin1 } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { sortKeyFromLiteral, type ColumnType } from "#cluster/columns";
 import { ClusterError, endless, type KeyRange } from "#cluster/mvcc";
 import { boundsOf, columnsOf, type Bound, type IndexPage, type IndexRead } from "#cluster/tables";
 import { refuse, valueOf, type ClusterHandler } from "../cluster-handler.ts";
 
-/** `value` is text as `valueFromText` takes it. Other text leaves the bound out. */
-export interface ValueBound {
-  readonly value: string;
-  readonly isInclusive: boolean;
-}
-
 export interface IndexLookup {
   readonly table: etcd.Table;
   readonly column: string;
-  readonly lower?: ValueBound | Bound | undefined;
-  readonly upper?: ValueBound | Bound | undefined;
+  readonly lower?: Bound | undefined;
+  readonly upper?: Bound | undefined;
   /** Within the table's prefix, and all in one home. */
   readonly range: KeyRange;
   /** A revision of that home. */
@@ -27,7 +20,7 @@ export interface IndexLookup {
 /**
  * Pages of the records within the bounds, and perhaps of others, as encoded RangeResponses; some
  * may be empty. They come in the order of the column, then of the key, and none has NULL there.
- * Undefined if the index cannot serve that revision: the caller then scans. The caller has checked
+ * Undefined if the index is missing or being built: the caller then scans. The caller has checked
  * the user's permissions, and holds a local `Scan` of the revision open.
  */
 export async function openIndex(
@@ -37,7 +30,7 @@ export async function openIndex(
   const type = columnsOf(table).find(({ name }) => name === column)?.type;
   if (type === undefined || !table.indexes.some((one) => one.column === column)) return undefined;
   const read = {
-    ...boundsOf({ lower: boundOf(type, lower), upper: boundOf(type, upper) }),
+    ...boundsOf({ lower, upper }),
     prefix: table.prefix,
     column,
     type: type.name,
@@ -54,12 +47,6 @@ export async function openIndex(
 }
 
 type Reader = (read: IndexRead) => Promise<IndexPage>;
-
-function boundOf(type: ColumnType, bound: IndexLookup["lower"]): Bound | undefined {
-  if (bound === undefined || "sortKey" in bound) return bound;
-  const sortKey = sortKeyFromLiteral(type, bound.value);
-  return sortKey.kind === "ok" ? { ...bound, sortKey: sortKey.value } : undefined;
-}
 
 function readerOf({ backend, replicator }: ClusterHandler, { key, rangeEnd }: IndexRead): Reader {
   const { machine } = backend;

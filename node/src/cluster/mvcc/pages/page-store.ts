@@ -11,7 +11,8 @@ import type { PageCache } from "./page-cache.ts";
 import { pageKinds, type Page, type Taken } from "./page.ts";
 
 /** The engine's last checkpoint. */
-export type CommittedValues = Pick<Table, "getSync" | "borrowSync">;
+/** A machine that saves secondary indexes needs `scanSync`. */
+export type CommittedValues = Pick<Table, "getSync" | "borrowSync" | "scanSync">;
 
 export interface Unsaved {
   /** Generated lazily and iterable once. */

@@ -62,8 +62,7 @@ export class StoredMap {
     return at >= 0 && keys[at] === key ? values[at] : undefined;
   }
 
-  /** Returns whether the key is new. */
-  set(key: string, value: string): boolean {
+  set(key: string, value: string): void {
     const pages = this.#pages;
     if (pages.header.root === noPage) pages.header.root = pages.add(pageOf({}));
     const path: Turn[] = [];
@@ -73,13 +72,12 @@ export class StoredMap {
     if (at > 0 && leaf.keys[at - 1] === key) {
       leaf.bytes += value.length - (leaf.values[at - 1]?.length ?? 0);
       leaf.values[at - 1] = value;
-      return false;
+      return;
     }
     leaf.keys.splice(at, 0, key);
     leaf.values.splice(at, 0, value);
     leaf.bytes += key.length + value.length;
     this.#split(number, path);
-    return true;
   }
 
   /** Only empty pages are removed; sparse ones are not merged. */

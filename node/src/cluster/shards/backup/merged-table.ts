@@ -35,7 +35,7 @@ export function isRootEntry(key: Uint8Array): boolean {
       !droppedNotes.some((folder) => noteFromKey(key).startsWith(folder)) &&
       leaseFromNoteKey(key) === undefined
     );
-  return kind !== "version" && kind !== "map";
+  return kind !== "version" && kind !== "map" && kind !== "secondary";
 }
 
 /** Chooses what one shard gives. Entries must come in key order. */
