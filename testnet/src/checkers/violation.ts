@@ -28,7 +28,7 @@ import { ChainError, type Facts } from "@pyralog/chain/base";
  * - `WATCH`: watches deliver every event, once and in order.
  * - `DIVERGED`: members at the same applied index have the same data.
  * - `MEMBER_FAILED`: no member stops by itself.
- * - `ATOMICITY`: a transaction across clusters happens in all of them, once, or in none.
+ * - `ATOMICITY`: a transaction across clusters or shards happens in all of them, once, or in none.
  * - `RESURRECTED`: a replicated key or element must not reappear after its deletion.
  * - `KEY_FIELDS`: a move changes no version and no order of revisions, and reuses no revision.
  * - `LEASE`: a lease ends no sooner than promised, and all its keys go with it at one revision.

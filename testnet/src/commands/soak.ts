@@ -6,7 +6,7 @@ import { randomInt } from "node:crypto";
 import { Argument, Command, InvalidArgumentError } from "commander";
 import { enterIntoLedger, presentCommit } from "./ledger.ts";
 import { soakCeremony } from "./soak/ceremony.ts";
-import { soakCluster, soakReplication } from "./soak/cluster.ts";
+import { soakCluster, soakReplication, soakShards } from "./soak/cluster.ts";
 import { soakCorruption } from "./soak/corruption.ts";
 import { soakEndToEnd } from "./soak/e2e.ts";
 import { soakFailover } from "./soak/failover.ts";
@@ -47,6 +47,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["powercut", soakPowerCuts],
   ["properties", soakProperties],
   ["replication", soakReplication],
+  ["shards", soakShards],
   ["sim", soakSimulator],
   ["stake", soakStake],
   ["stark", soakStark],

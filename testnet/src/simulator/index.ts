@@ -28,6 +28,7 @@ export {
   runShardsSeed,
   type FixedReplicationOptions,
 } from "./cluster/replication/index.ts";
+export { drawBankOptions, runBankSeed } from "./cluster/shards/index.ts";
 export { stakeActions } from "./churn.ts";
 export { contractActions } from "./contracts/index.ts";
 export { runFailoverSeed, type FailoverFault } from "./failover/index.ts";

@@ -9,6 +9,7 @@ import { leaderBugs } from "./leader-bugs.ts";
 import type { Finding, PlantedBug } from "./planted-bug.ts";
 import { posBugs } from "./pos-bugs.ts";
 import { replicationBugs } from "./replication-bugs.ts";
+import { shardBugs } from "./shard-bugs.ts";
 import type { SourceCopy } from "./source-copy.ts";
 import { storageBugs } from "./storage-bugs.ts";
 import { votingBugs } from "./voting-bugs.ts";
@@ -24,6 +25,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...posBugs,
   ...miningBugs,
   ...leaderBugs,
+  ...shardBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);

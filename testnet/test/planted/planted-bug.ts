@@ -43,6 +43,8 @@ export type Harness =
   | { readonly kind: "replication"; readonly fixed: FixedReplicationOptions }
   /** Seeds of three simulated shards, between which a prefix moves. */
   | { readonly kind: "shards"; readonly fixed: { readonly members: number } }
+  /** Seeds of bank transfers across three simulated shards. */
+  | { readonly kind: "bank"; readonly fixed: FixedReplicationOptions }
   /** Seeds of a simulated cluster that is one of four validators. */
   | {
       readonly kind: "failover";

@@ -7,11 +7,13 @@ import { ChainError, createPrng } from "@pyralog/chain/base";
 import {
   conformanceOptions,
   drawAcrossOptions,
+  drawBankOptions,
   drawClusterOptions,
   drawOptions,
   drawReplicationOptions,
   exploreTwins,
   runAcrossSeed,
+  runBankSeed,
   runClusterSeed,
   runFailoverSeed,
   runReplicationSeed,
@@ -55,6 +57,8 @@ async function run(harness: Harness, seed: number): Promise<Omit<Finding, "seed"
       return foundIn(await runReplicationSeed(drawReplicationOptions(seed, harness.fixed)));
     case "shards":
       return foundIn(await runShardsSeed({ seed, ...harness.fixed }));
+    case "bank":
+      return foundIn(await runBankSeed(drawBankOptions(seed, harness.fixed)));
     case "twins":
       return runTwins(harness, seed);
     case "test":

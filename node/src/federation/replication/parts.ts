@@ -111,7 +111,9 @@ export class Parts {
   /** Resolves with undefined if the work takes longer. */
   within<Value>(delayMs: number, work: Promise<Value>): Promise<Value | undefined> {
     return new Promise((resolve, reject) => {
-      const cancel = this.given.timers.after(Math.max(0, delayMs), () => resolve(undefined));
+      const cancel = this.given.timers.after(Math.max(0, Math.ceil(delayMs)), () =>
+        resolve(undefined),
+      );
       work.finally(cancel).then(resolve, reject);
     });
   }

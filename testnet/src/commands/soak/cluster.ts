@@ -23,6 +23,11 @@ export function soakReplication(options: SoakOptions): Promise<SoakReport> {
   return soakSeeds(options, new URL("replication-worker.ts", import.meta.url));
 }
 
+/** And for bank transfers across shards. */
+export function soakShards(options: SoakOptions): Promise<SoakReport> {
+  return soakSeeds(options, new URL("shards-worker.ts", import.meta.url));
+}
+
 async function soakSeeds({ seed: first, say }: SoakOptions, worker: URL): Promise<SoakReport> {
   const reports: ClusterReport[] = [];
   const seeds = Array.from({ length: seedsCount }, (_, index) => first + index);

@@ -1,7 +1,7 @@
 /** Applies a part's writes once the chain has committed its transaction. */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { deleteKey, deleteRange, put, type Keyspace } from "#cluster/mvcc";
+import { deleteKey, deleteRange, put, writtenRanges, type Keyspace } from "#cluster/mvcc";
 
 /** The keys were locked since the vote, so its checks still hold, except for expired leases. */
 export function carryOut(keyspace: Keyspace, { success }: etcd.TxnRequest): void {
@@ -11,6 +11,16 @@ export function carryOut(keyspace: Keyspace, { success }: etcd.TxnRequest): void
     if (hasLease(keyspace, requestPut)) put(keyspace, requestPut);
     else deleteName(keyspace, latin1FromBytes(requestPut.key));
   }
+}
+
+/** Whether a key that the part writes has a version after the revision. */
+export function isWrittenSince(
+  { versions }: Keyspace,
+  { txn, revision }: { readonly txn: etcd.TxnRequest; readonly revision: number },
+): boolean {
+  return [...writtenRanges({ txn })].some((range) =>
+    [...versions.batches(range)].flat().some(({ newest }) => (newest?.main ?? 0) > revision),
+  );
 }
 
 /** If a locked key's lease expires, the key is deleted when it is unlocked. */

@@ -27,6 +27,7 @@ export function createAcross({ machine, ...parts }: Parts): CrossClusterState {
         (range) => !shards.owns(range) || commits.holds.touches(range) || commits.lockOf(range),
       );
     },
+    isUnified: () => machine.replicas.routes.shards.isUnified,
     shardHolds: () => machine.shards.commits.holds,
     endRevision: () => {
       finish(machine.replicas.capture());

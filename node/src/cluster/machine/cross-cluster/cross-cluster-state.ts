@@ -16,7 +16,7 @@ import {
 } from "#cluster/mvcc";
 import { KeyLocks, type ChainHolds, type ChainVote } from "#cluster/shards";
 import { Backlog } from "./backlog.ts";
-import { carryOut, deleteName } from "./apply-part.ts";
+import { carryOut, deleteName, isWrittenSince } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import type { Evaluation } from "./check-part.ts";
@@ -35,7 +35,7 @@ export interface ExternalKeys {
   carryOut(txn: etcd.TxnRequest): void;
 }
 
-interface Parts extends Pick<Judge, "refusalOf" | "isLockable" | "isSharded"> {
+interface Parts extends Pick<Judge, "refusalOf" | "isLockable" | "isSharded" | "isUnified"> {
   readonly external?: ExternalKeys | undefined;
   readonly store: MachineStore;
   readonly keyspace: Keyspace;
@@ -141,6 +141,10 @@ export class CrossClusterState {
   vote({ id, ...evaluation }: ChainVote): void {
     const prepared = this.#prepared.get(id);
     if (prepared?.stage !== stage.voting) return;
+    this.#vote(prepared, evaluation);
+  }
+
+  #vote(prepared: PreparedPart, evaluation: Evaluation | undefined): void {
     const found = evaluatePart(this.#judge, { ...prepared, evaluation });
     if (found.isYes) this.#hold(prepared.part);
     this.#save({ ...prepared, ...found, stage: stage.voted });
@@ -220,6 +224,7 @@ export class CrossClusterState {
 
   /** Returns false if the height was already applied. */
   apply(decided: etcd.ChainHeight): boolean {
+    if (!this.#judge.isUnified()) this.#takeOverFromShards();
     const isNew = this.#applyHeight(decided);
     for (const part of decided.decrypted) this.#decrypted(part);
     if (decided.isCurrent) this.#backlog.clear();
@@ -228,6 +233,18 @@ export class CrossClusterState {
     }
     this.#settle();
     return isNew;
+  }
+
+  /** A snapshot of all shards is restored as one cluster, which does what they had left. */
+  #takeOverFromShards(): void {
+    for (const prepared of this.waiting()) {
+      const { id, txn } = prepared.part;
+      if (prepared.stage === stage.voting) this.#vote(prepared, undefined);
+      if (prepared.stage !== stage.committing || txn === undefined) continue;
+      const isCommitted = !isWrittenSince(this.#keyspace, { txn, revision: prepared.committingAt });
+      this.#finish({ id, isCommitted });
+      this.#endRevision();
+    }
   }
 
   /** Applies work that waited for a lock: deferred commits, and deleting ended leases' keys. */
@@ -316,12 +333,18 @@ export class CrossClusterState {
     this.#holds.free(id);
     const { txn } = prepared.part;
     if (!isCommitted || txn === undefined) return this.#remove(id);
-    if (prepared.stage !== stage.local || this.#judge.isSharded(txn)) {
+    const isStaged = prepared.stage !== stage.local && this.#judge.isUnified();
+    if (isStaged || this.#judge.isSharded(txn)) {
       // A restored root has lost the hold that makes it write its own keys.
       const { revision } = this.#keyspace.versions;
       this.#shardHolds().set({ id, revision, ranges: lockedRanges(prepared.part) });
       const settled = { isYes: true, isAnswered: true, decision: decision.pending };
-      return this.#save({ ...prepared, ...settled, stage: stage.committing });
+      return this.#save({
+        ...prepared,
+        ...settled,
+        stage: stage.committing,
+        committingAt: revision,
+      });
     }
     if (this.#external === undefined) carryOut(this.#keyspace, txn);
     else this.#external.carryOut(txn);

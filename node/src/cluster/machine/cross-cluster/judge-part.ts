@@ -25,6 +25,7 @@ export interface Judge extends Pick<CheckedPart, "keyspace" | "grants" | "holds"
   readonly isLockable: (txn: etcd.TxnRequest) => boolean;
   /** Whether the vote needs other shards, or must wait for a transaction across them. */
   readonly isSharded: (txn: etcd.TxnRequest) => boolean;
+  readonly isUnified: () => boolean;
   readonly keysHeldBy: (account: Uint8Array) => number;
   readonly evaluationOf: (id: bigint) => Evaluation | undefined;
 }
@@ -86,6 +87,6 @@ function readsBytesMaxOf({ replyKey }: etcd.ChainPart, { answerLimits }: etcd.Ch
 }
 
 export function no(reason: string): Found {
-  const unsharded = { stage: stage.local, keysMax: 0, readsBytesMax: 0 };
+  const unsharded = { stage: stage.local, keysMax: 0, readsBytesMax: 0, committingAt: 0 };
   return { isYes: false, reason, reads: undefined, keysHeld: 0, ...unsharded };
 }

@@ -6,6 +6,7 @@ import {
   etcd,
   message,
   optional,
+  safeUint64,
   string,
   uint32,
   type MessageValue,
@@ -38,5 +39,7 @@ export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   /** While voting: the limits of the height that brought the part. */
   keysMax: uint32(9),
   readsBytesMax: uint32(10),
+  /** While committing: the root's revision when that began. The writes get a higher one. */
+  committingAt: safeUint64(11),
 });
 export type PreparedPart = MessageValue<typeof preparedPartWire>;

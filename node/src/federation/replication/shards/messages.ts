@@ -25,7 +25,7 @@ export const syncWire = message("pyralog.replication.ShardSync", {
   /** In a unified cluster: the receiver advances to this revision, so that an idle one follows. */
   revisionFloor: safeUint64(6),
   /** In a unified cluster: the root's compacted revision, which the receiver follows. */
-  compactRevision: safeUint64(15),
+  compactRevision: safeUint64(7),
 });
 export type Sync = MessageValue<typeof syncWire>;
 

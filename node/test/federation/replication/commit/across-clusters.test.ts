@@ -128,6 +128,20 @@ describe("a cross-cluster transaction on several shards", () => {
   );
 
   it(
+    "is finished by the one cluster that a snapshot of all shards becomes",
+    chained(async ({ c0, c1, isolate, block, partOf, vote }) => {
+      await vote(1, transfer);
+      isolate(c1);
+      await block({ outcomes: [anOutcome(1, true)], parts: [aPart(2, { success: [put("b=3")] })] });
+      const { shards } = c0.backend.machine.replicas.routes;
+      shards.state = { ...shards.state, self: "", map: etcd.shardMapWire.empty() };
+      await block({});
+      assert.deepEqual(await c0.records(), ["a=2", "b=2", "d=2"]);
+      assert.deepEqual([partOf(1), partOf(2).isYes], [undefined, true]);
+    }),
+  );
+
+  it(
     "deletes a locked key whose lease has ended",
     chained(async ({ c1, block, vote, ended }) => {
       const leaseGrant = { id: 7n, ttl: 600n };
