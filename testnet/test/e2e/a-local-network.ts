@@ -34,6 +34,7 @@ interface ReadyEvent {
       readonly grpc: string;
     }[];
   }[];
+  readonly shards?: ReadyEvent["clusters"];
   readonly accounts: readonly {
     readonly name: string;
     readonly address: string;

@@ -13,6 +13,7 @@ import { ask, type Asking } from "./etcd/ask.ts";
 import { transcriptOf, type Case, type Step } from "./etcd/case.ts";
 import { anyMemberCases, authCases, clusterCases } from "./etcd/cluster-cases.ts";
 import { compactionCases, keyCases, quickKeyCases } from "./etcd/key-cases.ts";
+import { startShards } from "./etcd/shards.ts";
 import { startOriginal, startOurs, type OurSide, type Side } from "./etcd/side.ts";
 import { isLong } from "../../../chain/test/sized.ts";
 
@@ -28,12 +29,17 @@ const dataCases = [...keyCases, ...clusterCases, ...(isLong ? [perfCase] : []), 
 const threeNodeCases = [...quickKeyCases, ...anyMemberCases, ...compactionCases];
 
 /** Gives both sides, once they run. */
-type Beside = () => Asking & { readonly side: OurSide };
+type Beside<Ours = OurSide> = () => Asking & { readonly side: Ours };
 
-function describeBeside(title: string, define: (beside: Beside) => void): void {
+const startOne = (): Promise<OurSide> => startOurs({ isCacheTiny: true });
+
+function describeBeside<Ours extends OurSide>(
+  [title, start]: readonly [string, () => Promise<Ours>],
+  define: (beside: Beside<Ours>) => void,
+): void {
   describe(`${title}${missing}`, function () {
     const sides: Side[] = [];
-    let ours: OurSide | undefined;
+    let ours: Ours | undefined;
     const folder = mkdtempSync(join(tmpdir(), "judge-etcdctl-"));
 
     before(async function () {
@@ -42,7 +48,7 @@ function describeBeside(title: string, define: (beside: Beside) => void): void {
         this.skip();
         return;
       }
-      ours = await startOurs({ isCacheTiny: true });
+      ours = await start();
       sides.push(ours);
       sides.push(await startOriginal(programs.etcd));
     });
@@ -161,10 +167,26 @@ describe("the data API beside etcd 3.6", () => {
     assert.ok(threeNodeCases.length >= 100);
   });
 
-  describeBeside("data", (beside) => itAnswersAlike(beside, dataCases));
-  describeBeside("users, then a backup", (beside) => {
+  describeBeside(["data", startOne], (beside) => itAnswersAlike(beside, dataCases));
+  describeBeside(["users, then a backup", startOne], (beside) => {
     itAnswersAlike(beside, authCases);
     itRestores(beside);
     describeThreeNodes(beside);
+  });
+  describeBeside(["three shards", startShards], (beside) => {
+    const throughShard = (): Asking => {
+      const { side, ...asking } = beside();
+      return { ...asking, side: { ...side, endpoint: side.shardEndpoint } };
+    };
+    // Only the root's member has the name of etcd's.
+    const ofMembers = clusterCases.filter((one) => !anyMemberCases.includes(one));
+    itAnswersAlike(throughShard, [...quickKeyCases, ...anyMemberCases]);
+    itAnswersAlike(beside, ofMembers);
+    itAnswersAlike(throughShard, compactionCases);
+    for (const one of authCases) {
+      // Each shard counts the changes of its copy of the users.
+      const showsCount = JSON.stringify(one.steps).includes("auth status");
+      itAnswersAlike(showsCount ? beside : throughShard, [one]);
+    }
   });
 });

@@ -42,6 +42,9 @@ export function compile<Value>(name: string, fields: readonly NamedField[]): Com
   for (const field of fields) {
     if (!identifier.test(field.name)) throw new TypeError(`${field.name} is no name of a field`);
   }
+  if (new Set(fields.map(({ number }) => number)).size < fields.length) {
+    throw new TypeError(`two fields of ${name} have one number`);
+  }
   const source = `"use strict";
 return {
   read(reader) {

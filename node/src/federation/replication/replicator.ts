@@ -167,6 +167,7 @@ export class Replicator {
   async #write(request: Request): Promise<Outcome> {
     const { txn, deleteRange, compaction } = request;
     if (compaction !== undefined && this.sharding.reads.isCommon(compaction.revision)) {
+      await this.#authorize(request);
       await this.sharding.reads.compact(Number(compaction.revision));
       return { kind: "compaction", response: { header: undefined }, revision: this.revisionFloor };
     }

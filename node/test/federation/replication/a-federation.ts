@@ -244,12 +244,29 @@ export class Site {
 
   /** What a watch of the prefix has been sent so far; the list grows. */
   watch(more: Partial<etcd.WatchCreateRequest> = {}): readonly etcd.WatchResponse[] {
+    const { heard, create } = this.stream();
+    create(more);
+    return heard;
+  }
+
+  stream(): {
+    readonly heard: readonly etcd.WatchResponse[];
+    readonly create: (more: Partial<etcd.WatchCreateRequest>) => void;
+    readonly askProgress: () => void;
+  } {
     const heard: etcd.WatchResponse[] = [];
-    const createRequest = { ...etcd.watchCreateRequestWire.empty(), ...everything, ...more };
-    const requests = [{ ...etcd.watchRequestWire.empty(), createRequest }];
+    const requests: etcd.WatchRequest[] = [];
+    let arrived = Promise.withResolvers<undefined>();
+    const ask = (request: Partial<etcd.WatchRequest>): void => {
+      requests.push({ ...etcd.watchRequestWire.empty(), ...request });
+      arrived.resolve(undefined);
+    };
     const stream = new WatchStream(this.handler, {
       ...this.#caller,
-      receive: () => Promise.resolve(requests.shift()),
+      receive: async () => {
+        if (requests.length === 0) await (arrived = Promise.withResolvers()).promise;
+        return requests.shift();
+      },
       send: (response) => {
         assert.ok(!(response instanceof Uint8Array));
         heard.push(response);
@@ -257,7 +274,12 @@ export class Site {
       },
     });
     void stream.run();
-    return heard;
+    const watched = { ...etcd.watchCreateRequestWire.empty(), ...everything };
+    return {
+      heard,
+      create: (more) => ask({ createRequest: { ...watched, ...more } }),
+      askProgress: () => ask({ progressRequest: {} }),
+    };
   }
 }
 

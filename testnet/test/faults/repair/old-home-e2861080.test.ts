@@ -67,6 +67,29 @@ describe("the home that e2861080 wrote", function () {
     }
   });
 
+  it("makes its shards one key space, and keeps the revisions that each had", async () => {
+    const order = await get("/orders/1");
+    const url = `http://${network.ready.clusters[0]?.nodes[0]?.etcd}/v3/kv/range`;
+    const range = { key: encoded("/kept/"), range_end: encoded("/orders0") };
+    const list = (revision = 0) =>
+      fetch(url, { method: "POST", body: JSON.stringify({ ...range, revision }) });
+    let answer = await list();
+    for (; !answer.ok; answer = await list()) {
+      assert.match(await answer.text(), /upgrade all shards|unreachable|try again/);
+      await sleep(200);
+    }
+    const { kvs } = await answer.json();
+    assert.equal(kvs[0].key, encoded("/kept/1"));
+    assert.deepEqual(await get("/orders/1", { revision: order.mod_revision }), order);
+    assert.equal(kvs.at(-1).mod_revision, order.mod_revision);
+    assert.match(await (await list(11)).text(), /compacted/);
+    const query = "SELECT key FROM records('/kept/') UNION ALL SELECT key FROM records('/orders/')";
+    assert.match(
+      wallet("sql", query, "--revision", `root=11,s1=${order.mod_revision}`),
+      /orders\/1/,
+    );
+  });
+
   it("keeps its blocks, its storage deal and its rollup balances", async () => {
     const hash = "CA88097CB6E62C5E8AE4AC7A1272C4C9916588A0D55A2D3DC07452B94D9E2000";
     assert.equal(await blockHash(createRpc(network.rpc(0)), 40n), hash);

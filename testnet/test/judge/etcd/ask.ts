@@ -15,8 +15,18 @@ export interface Asking {
 export async function ask(asking: Asking, steps: readonly Step[]): Promise<readonly Shown[]> {
   const shown: Shown[] = [];
   for (const step of steps) shown.push(...(await carryOut({ asking, shown }, step)));
-  return shown;
+  const { revisions } = asking.side;
+  if (revisions === undefined || shown.every(({ output }) => output.search(shownRevision) < 0))
+    return shown;
+  await revisions.catchUp();
+  const translated = (text: string): string =>
+    text.replaceAll(shownRevision, (digits) => String(revisions.toEtcd(BigInt(digits))));
+  return shown.map((one) => ({ ...one, output: translated(one.output) }));
 }
+
+/** The revisions of keys, in output and in commands. */
+const shownRevision = /(?<=(?<!auth)revision" ?: ?|compacted revision )\d+/gi;
+const givenRevision = /(?<=^--rev=)\d+$/;
 
 interface Situation {
   readonly asking: Asking;
@@ -27,11 +37,11 @@ interface Situation {
 async function carryOut(situation: Situation, step: Step): Promise<readonly Shown[]> {
   if (typeof step === "string") return await carryOut(situation, { command: step, input: "" });
   if ("input" in step) {
-    const running = start(situation, step.command);
+    const running = await start(situation, step.command);
     running.write(step.input);
     return [await running.ended];
   }
-  const running = start(situation, step.during);
+  const running = await start(situation, step.during);
   await running.hasShown(step.linesBefore ?? 0);
   const between: Shown[] = [];
   for (const inner of step.steps) between.push(...(await carryOut(situation, inner)));
@@ -41,7 +51,7 @@ async function carryOut(situation: Situation, step: Step): Promise<readonly Show
   return [...between, { ...(await running.ended), exitCode: null }];
 }
 
-function start({ asking, shown }: Situation, command: string): Running {
+async function start({ asking, shown }: Situation, command: string): Promise<Running> {
   const { side, other, folder, etcdctl } = asking;
   const outputs = shown.map(({ output }) => output).join("");
   const lease = /lease (?<lease>[0-9a-f]+) granted/.exec(outputs)?.groups?.["lease"] ?? "0";
@@ -56,7 +66,20 @@ function start({ asking, shown }: Situation, command: string): Running {
   return new Running({
     command,
     program: etcdctl,
-    words: ["--command-timeout=20s", ...words],
+    words: ["--command-timeout=20s", ...(await withOwnRevisions(asking, words))],
     environment: { ETCDCTL_ENDPOINTS: side.endpoint },
   });
+}
+
+async function withOwnRevisions(
+  { side, other }: Asking,
+  words: readonly string[],
+): Promise<readonly string[]> {
+  const { revisions } = words.includes(`--endpoints=${other.endpoint}`) ? other : side;
+  const pattern = words[0] === "compaction" ? /^\d+$/ : givenRevision;
+  if (revisions === undefined || !words.some((word) => pattern.test(word))) return words;
+  await revisions.catchUp();
+  return words.map((word) =>
+    word.replace(pattern, (digits) => String(revisions.fromEtcd(BigInt(digits)))),
+  );
 }

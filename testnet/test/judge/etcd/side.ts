@@ -17,7 +17,16 @@ export interface Side {
   readonly name: "original" | "ours";
   /** `host:port` */
   readonly endpoint: string;
+  /** Set if its revisions have gaps. */
+  readonly revisions?: Revisions;
   stop(): Promise<void>;
+}
+
+/** Translates between a side's revisions and etcd's, for the writes before the last `catchUp`. */
+export interface Revisions {
+  catchUp(): Promise<void>;
+  fromEtcd(revision: bigint): bigint;
+  toEtcd(revision: bigint): bigint;
 }
 
 export interface OurSide extends Side {

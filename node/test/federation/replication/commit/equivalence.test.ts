@@ -3,7 +3,7 @@ import { bytesFromText, createPrng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import fc from "fast-check";
 import { Site } from "../a-federation.ts";
-import { del, get, keysOf, put, threeShards } from "./three-shards.ts";
+import { administer, del, get, keysOf, put, threeShards } from "./three-shards.ts";
 
 const names = ["a", "b", "b1", "c", "d", "d1", "e", "f", "g"];
 
@@ -60,6 +60,13 @@ function drawTxn({ prng, revisions, isReadOnly }, depth = 0) {
   return { compare: some(2, compare), success: some(4, operation), failure: some(3, operation) };
 }
 
+function moveSome(root, seed) {
+  const prng = createPrng(seed);
+  const from = prng.below(names.length - 1);
+  const { key, rangeEnd: end } = keysOf(`${names[from]}-${names[from + 1 + prng.below(2)] ?? "h"}`);
+  return administer(root, { action: "move", shard: `c${prng.below(3)}`, span: { key, end } });
+}
+
 class Store {
   revisions = [0n];
   watches = [];
@@ -106,7 +113,7 @@ class Store {
 }
 
 describe("transactions, ranges and watches across shards", () => {
-  it("give the responses of one unsharded store", async () => {
+  it("give the responses of one unsharded store, while ranges move", async () => {
     const seeds = fc.array(fc.nat(), { minLength: 120, maxLength: 120 });
     const property = fc.asyncProperty(seeds, (drawn) =>
       threeShards(async (federation) => {
@@ -114,7 +121,12 @@ describe("transactions, ranges and watches across shards", () => {
         const alone = new Site(federation, "alone");
         const [sharded, plain] = [new Store(), new Store()];
         try {
+          let moving;
           for (const [at, seed] of drawn.entries()) {
+            if (at % 30 === 10) {
+              await moving;
+              moving = moveSome(sites[0], seed);
+            }
             if (at % 20 === 0) {
               const heard = sharded.watch(sites[seed % 3], seed);
               plain.watch(alone, seed);
@@ -130,6 +142,7 @@ describe("transactions, ranges and watches across shards", () => {
             }
             assert.deepEqual(sharded.normalized(found), plain.normalized(wanted));
           }
+          await moving;
           await sleep(500);
           assert.deepEqual(sharded.events, plain.events);
         } finally {

@@ -100,8 +100,11 @@ export class ShardReads {
     const { revision: createdAt, ownUntil } = this.isAtHand({ range: requestOf(keys) })
       ? { revision: parts.member.machine.revision, ownUntil: 0 }
       : await this.#open([keys], shards.owns(keys));
+    const isSpanning = shards.piecesOf(keys).length > 1;
+    // A shard that is behind could still write at or below the revision that the watch begins at.
+    if (isSpanning) await this.settle([keys], createdAt);
     const position = start > 0 ? start : createdAt + 1;
-    const isOld = position <= ownUntil && shards.piecesOf(keys).length > 1;
+    const isOld = isSpanning && position <= ownUntil;
     const watching = {
       request,
       wake,
