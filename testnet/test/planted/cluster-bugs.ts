@@ -281,7 +281,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/cluster/drivers/restore.ts",
-        find: "bumped(stateIn(table), parts)",
+        find: "bumped(stateIn(table), { ...parts, isSharded })",
         replace: "stateIn(table)",
       },
     ],

@@ -159,9 +159,21 @@ export class Replicator {
     const { leases, users, bulk } = this.sharding;
     if (isUserChange(request)) return users.change(request);
     const { bulkBatch, header } = request;
-    if (bulkBatch === undefined) return leases.propose(request, () => this.#write(request));
+    if (bulkBatch === undefined)
+      return leases.propose(request, () => this.#writeAtKnownRevision(request));
     const authorize = (): Promise<void> => this.#authorize(request);
     return leases.propose(request, () => bulk.write({ bulkBatch, header, authorize }));
+  }
+
+  /** A transaction may read at a revision that its client has from another node. */
+  async #writeAtKnownRevision(request: Request): Promise<Outcome> {
+    try {
+      return await this.#write(request);
+    } catch (error) {
+      if (request.txn === undefined || !hasCode(error, ["REVISION_FUTURE"])) throw error;
+    }
+    await this.sharding.reads.latest();
+    return this.#write(request);
   }
 
   async #write(request: Request): Promise<Outcome> {

@@ -1,7 +1,7 @@
 /** Connects the state of cross-cluster transactions to the other parts of its machine. */
 import { finish } from "@pyralog/chain/base";
 import { touchedKeys, type Alarms, type Keyspace, type MachineStore } from "#cluster/mvcc";
-import type { Replicas } from "#cluster/replicas";
+import { leasesOf, type Replicas } from "#cluster/replicas";
 import type { ShardMachine } from "#cluster/shards";
 import type { Tables } from "#cluster/tables";
 import { CrossClusterState, type ExternalKeys } from "./cross-cluster-state.ts";
@@ -23,8 +23,11 @@ export function createAcross({ machine, ...parts }: Parts): CrossClusterState {
     isSharded: (txn) => {
       const [{ shards }, { commits }] = [machine.replicas.routes, machine.shards];
       if (!shards.isUnified || !shards.isRoot) return false;
-      return [...touchedKeys({ txn })].some(
-        (range) => !shards.owns(range) || commits.holds.touches(range) || commits.lockOf(range),
+      return (
+        leasesOf({ txn }).length > 0 ||
+        [...touchedKeys({ txn })].some(
+          (range) => !shards.owns(range) || commits.holds.touches(range) || commits.lockOf(range),
+        )
       );
     },
     isUnified: () => machine.replicas.routes.shards.isUnified,

@@ -194,7 +194,12 @@ export class TxnPart implements Part {
   protected check({ requestPut, requestRange }: etcd.RequestOp): ClusterError | undefined {
     const { keyspace } = this.host;
     if (requestPut !== undefined) return checkPutInside(keyspace, requestPut);
-    return requestRange && checkRevision(keyspace.versions, requestRange.revision);
+    const revision = requestRange?.revision ?? 0n;
+    // Revisions from before the shards were unified mean something else on each.
+    const isOwn = revision > 0n && revision < this.host.replicas.routes.shards.state.ownUntil;
+    return isOwn
+      ? new ClusterError("REVISION_COMPACTED")
+      : checkRevision(keyspace.versions, revision);
   }
 
   #steps({ revision: main, verdict }: Decision): readonly Step[] {

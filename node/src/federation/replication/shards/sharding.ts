@@ -62,7 +62,7 @@ export class Sharding {
     this.#calls = given.calls;
     this.links = new ShardLinks(given.parts, given.calls);
     this.reads = new ShardReads(this.links);
-    this.transactions = new Transactions(this.links);
+    this.transactions = new Transactions(this.links, () => this.leases);
     this.#local = new LocalShard(this.links, given.admin);
     this.leases = new ShardLeases({ links: this.links, transactions: this.transactions });
     this.users = new ShardUsers(this.links, () => this.syncAll());

@@ -9,7 +9,7 @@ import {
   isEqual,
 } from "../../../cluster/machine/cross-cluster/a-height.ts";
 import { keyOf, recordOf } from "../a-federation.ts";
-import { del, get, put, threeShards } from "./three-shards.ts";
+import { administer, del, get, put, threeShards } from "./three-shards.ts";
 
 /** The root, with a, b and d on three shards. The test plays the chain. */
 function chained(test) {
@@ -98,14 +98,16 @@ describe("a cross-cluster transaction on several shards", () => {
   );
 
   it(
-    "is written once a shard returns",
-    chained(async ({ c2, isolate, network, sleep, block, vote, ended, values }) => {
+    "is written once a shard returns, and holds back a move until then",
+    chained(async ({ c0, c2, isolate, network, sleep, block, vote, ended, values }) => {
       await vote(1, transfer);
+      const moved = administer(c0, { action: "move", shard: "c0", prefix: keyOf("b") });
+      await sleep(2_000);
       isolate(c2);
       await block({ outcomes: [anOutcome(1, true)] });
       await sleep(8_000);
       network.heal();
-      await ended();
+      await Promise.all([ended(), moved]);
       assert.deepEqual(await values("a", "b", "d"), ["a=2", "b=2", "d=2"]);
     }),
   );
@@ -138,6 +140,22 @@ describe("a cross-cluster transaction on several shards", () => {
       await block({});
       assert.deepEqual(await c0.records(), ["a=2", "b=2", "d=2"]);
       assert.deepEqual([partOf(1), partOf(2).isYes], [undefined, true]);
+    }),
+  );
+
+  it(
+    "uses another shard's lease, if the account may write all its keys",
+    chained(async ({ c0, c2, block, vote, ended }) => {
+      const granted = await c2.replicator.propose({ leaseGrant: { id: 0n, ttl: 600n } });
+      const lease = granted.value.response.id;
+      assert.equal(await vote(1, { success: [put("a=2", { lease })] }), "yes");
+      await block({ outcomes: [anOutcome(1, true)] });
+      await ended();
+      assert.equal((await c0.get("a")).lease, lease);
+      await c0.backend.propose(aGrantOf("/p/", { isRevoked: true }));
+      await c0.backend.propose(aGrantOf("/p/a"));
+      await c2.putWith(put("d=2", { lease }).requestPut);
+      assert.equal(await vote(2, { success: [put("a1=2", { lease })] }), "permission");
     }),
   );
 

@@ -6,7 +6,8 @@ import { commitCommandWire } from "#cluster/shards";
 import { isEqual } from "../../../cluster/machine/cross-cluster/a-height.ts";
 import { activeActive, federated, keyOf, recordOf } from "../a-federation.ts";
 import { moveAsBefore } from "../older-move.ts";
-import { administer, del, put, threeShards } from "./three-shards.ts";
+import { addUsers } from "../leases/a-client.ts";
+import { administer, del, get, keysOf, put, threeShards } from "./three-shards.ts";
 
 const commitsOf = ({ backend }) => backend.machine.shards.commits;
 const both = { success: [put("b=2"), put("d=2")] };
@@ -159,6 +160,35 @@ describe("a transaction across shards", () => {
         code: "REPLICA_SPANS_HOMES",
       });
       assert.equal(recordOf(await c2.get("d")), "d=1");
+    }),
+  );
+
+  it(
+    "needs permission for the keys of both branches on every shard",
+    threeShards(async ({ c0, c2 }) => {
+      await addUsers(c0);
+      c2.user = "ann";
+      const allowed = [put("a=1"), put("b=1")];
+      await c2.txn({ success: allowed });
+      const denied = { code: "PERMISSION_DENIED" };
+      await assert.rejects(c2.txn({ success: allowed, failure: [get("d")] }), denied);
+      await assert.rejects(c2.deleteRange(keysOf("a-e")), denied);
+      assert.equal((await c2.deleteRange(keysOf("a-c"))).deleted, 2n);
+    }),
+  );
+
+  it(
+    "reads at a revision that only another shard has reached",
+    threeShards(async ({ c0, c1, c2 }) => {
+      await c1.put("b=1");
+      for (const names of [["b", "a"], ["b"]]) {
+        await c2.backend.propose({ revisionFloor: c2.backend.machine.revision + 1_000_000 });
+        const { revision } = (await c2.put("d=1")).header;
+        const success = [get("b", { revision }), ...names.map((name) => put(`${name}=1`))];
+        assert.equal((await c0.txn({ success })).responses[0].responseRange.count, 1n);
+      }
+      const success = [get("b", { revision: 2n ** 50n }), put("a=1")];
+      await assert.rejects(c0.txn({ success }), { code: "REVISION_FUTURE" });
     }),
   );
 

@@ -3,9 +3,12 @@
  * checked and locked before it votes, and written once the chain has committed. Every shard asks
  * the root which of its locks have ended.
  */
+import { bytesFromLatin1, emptyBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { nobody } from "#cluster/auth";
 import { heldRanges, stage, type PreparedPart } from "#cluster/machine";
 import { ClusterError, isSingle, keysOfRange, touchedKeys } from "#cluster/mvcc";
+import { leasesOf } from "#cluster/replicas";
 import {
   chainPartWire,
   KeyLocks,
@@ -21,6 +24,7 @@ import { commitTxn } from "./commit-txn.ts";
 
 /** The `PartRefusal` for each refusal by a shard. Any other means that one is unavailable. */
 const reasons: Readonly<Record<string, string>> = {
+  PERMISSION_DENIED: "permission",
   KEY_NOT_FOUND: "missing",
   LEASE_NOT_FOUND: "missing",
   REVISION_COMPACTED: "reads",
@@ -36,13 +40,24 @@ const reasons: Readonly<Record<string, string>> = {
 
 const noOperation = etcd.requestOpWire.empty();
 
+/** The leases of all shards, which are built on transactions. */
+export interface Leases {
+  lend<Value>(request: { txn: etcd.TxnRequest }, write: () => Promise<Value>): Promise<Value>;
+  timeToLive(request: etcd.LeaseTimeToLiveRequest): Promise<{ readonly keys: readonly string[] }>;
+}
+
 export class ChainDriver {
   readonly #links: ShardLinks;
   readonly #coordinator: Coordinator;
+  readonly #leases: () => Leases;
   /** Commits by their ids, and the other work by name. */
   readonly #busy = new Set<bigint | string>();
 
-  constructor(links: ShardLinks, coordinator: Coordinator) {
+  constructor(
+    links: ShardLinks,
+    { coordinator, leases }: { coordinator: Coordinator; leases: () => Leases },
+  ) {
+    this.#leases = leases;
     this.#links = links;
     this.#coordinator = coordinator;
   }
@@ -84,16 +99,22 @@ export class ChainDriver {
     this.#links.parts.spawn(name === "drop" ? done : done.then(() => this.tick()));
   }
 
-  async #vote({ part: { id, txn } }: PreparedPart): Promise<void> {
+  async #vote({ part: { id, account, txn } }: PreparedPart): Promise<void> {
     if (txn === undefined) return;
-    const vote = await this.#evaluate(id, txn).catch((error: unknown): Omit<ChainVote, "id"> => {
-      if (!(error instanceof ClusterError)) throw error;
-      return { refusal: reasons[error.code] ?? "shard", keysHeld: 0, reads: undefined };
-    });
+    const vote = await this.#evaluate({ id, account }, txn).catch(
+      (error: unknown): Omit<ChainVote, "id"> => {
+        if (!(error instanceof ClusterError)) throw error;
+        return { refusal: reasons[error.code] ?? "shard", keysHeld: 0, reads: undefined };
+      },
+    );
     await this.#command({ chainVote: { id, ...vote } });
   }
 
-  async #evaluate(id: bigint, txn: etcd.TxnRequest): Promise<Omit<ChainVote, "id">> {
+  async #evaluate(
+    { id, account }: Pick<etcd.ChainPart, "id" | "account">,
+    txn: etcd.TxnRequest,
+  ): Promise<Omit<ChainVote, "id">> {
+    await this.#checkLeases(account, txn);
     const held = heldRanges(txn);
     const counts = held.flatMap((range) => {
       const requestRange = {
@@ -103,16 +124,27 @@ export class ChainDriver {
       };
       return isSingle(range) ? [] : [{ ...noOperation, requestRange }];
     });
-    const { succeeded, responses } = await this.#commit(partKind.hold, {
-      id,
-      txn: { ...txn, success: [...txn.success, ...counts] },
-    });
+    const { succeeded, responses } = await this.#leases().lend({ txn }, () =>
+      this.#commit(partKind.hold, { id, txn: { ...txn, success: [...txn.success, ...counts] } }),
+    );
     if (!succeeded) return { refusal: "compare", keysHeld: 0, reads: undefined };
     const keysHeld = responses
       .slice(txn.success.length)
       .reduce((sum, one) => sum + Math.max(1, Number(one.responseRange?.count)) - 1, held.length);
     const own = responses.slice(0, txn.success.length).map(withoutEffects);
     return { refusal: "", keysHeld, reads: { header: undefined, succeeded, responses: own } };
+  }
+
+  /** A key may be put on a lease only by an account that may write all its keys. */
+  async #checkLeases(account: Uint8Array, txn: etcd.TxnRequest): Promise<void> {
+    for (const id of leasesOf({ txn })) {
+      const { keys } = await this.#leases().timeToLive({ id, keys: true });
+      const access = this.#links.parts.member.machine.across.grants.accessOf(account);
+      for (const key of keys) {
+        const error = access.write(nobody, { key: bytesFromLatin1(key), rangeEnd: emptyBytes });
+        if (error !== undefined) throw error;
+      }
+    }
   }
 
   async #apply({ id, txn }: etcd.ChainPart): Promise<void> {

@@ -6,7 +6,7 @@ import { commitLimits, partKind, reservationEnded } from "#cluster/shards";
 import { hasCode } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { call } from "./ask.ts";
-import { ChainDriver } from "./chain-driver.ts";
+import { ChainDriver, type Leases } from "./chain-driver.ts";
 import { commitTxn } from "./commit-txn.ts";
 import { Coordinator } from "./coordinator.ts";
 import { commitCallWire, progressWire } from "./messages.ts";
@@ -21,11 +21,11 @@ export class Transactions {
   readonly #chain: ChainDriver;
   readonly #links: ShardLinks;
 
-  constructor(links: ShardLinks) {
+  constructor(links: ShardLinks, leases: () => Leases) {
     this.#links = links;
     this.coordinator = new Coordinator(links);
     this.recovery = new Recovery(links);
-    this.#chain = new ChainDriver(links, this.coordinator);
+    this.#chain = new ChainDriver(links, { coordinator: this.coordinator, leases });
     const participant = new Participant(links);
     links.handle("commit", (body) => {
       const asked = commitCallWire.decode(body, storedRules);

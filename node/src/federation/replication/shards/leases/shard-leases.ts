@@ -41,9 +41,14 @@ export class ShardLeases {
     const { leaseGrant, leaseRevoke, header } = request;
     if (leaseGrant !== undefined) return this.#grant(leaseGrant);
     if (leaseRevoke !== undefined) return this.#revoke(leaseRevoke.id, header);
+    return this.lend(request, write);
+  }
+
+  /** Repeats `write` once the shards of the request's puts have their leases. @throws ClusterError */
+  async lend<Value>(request: Request, write: () => Promise<Value>): Promise<Value> {
     const ids = leasesOf(request);
     if (ids.length === 0) return write();
-    const user = this.#checked(header);
+    const user = this.#checked(request.header);
     if (user !== "")
       await Promise.all(ids.map((id) => this.#atHome({ action: "checkAll", id, user })));
     for (const attached = new Set<string>(); ;) {
