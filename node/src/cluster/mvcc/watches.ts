@@ -21,7 +21,7 @@ export type WatchBatch =
 export interface Watcher {
   /**
    * Returns the events of as many whole revisions as fit, at least one. Returns undefined when all
-   * are delivered; `wake` signals when to call again. `subs` gets each event's place in its revision.
+   * are delivered; `wake` signals when to call again. `subs` gets each event's `sub`.
    */
   take(bytesMax: number, subs?: number[]): WatchBatch | undefined;
   /** The revision up to which all events are delivered. */

@@ -62,7 +62,7 @@ export function assignedRanges(map: etcd.ShardMap): readonly AssignedRange[] {
   );
 }
 
-/** Gives the keys to the shard, whoever has them: as a prefix if they are one. Keeps the version. */
+/** Gives the keys to the shard, as a prefix if they are one. Keeps the version. */
 export function withAssigned(map: etcd.ShardMap, given: AssignedRange): etcd.ShardMap {
   const { from, to, shard } = given;
   const assignments = map.assignments.filter(({ prefix }) => {

@@ -115,7 +115,7 @@ export class ShardReads {
     return new MergedWatcher({ links: this.#links, own: this.#own, ...watching });
   }
 
-  /** Continues a watch from before the shards were unified, which has delivered up to `revision`. */
+  /** Continues a watch from before unification, which has delivered up to `revision`. */
   resume(
     request: etcd.WatchCreateRequest,
     { revision, wake }: { readonly revision: number; readonly wake: () => void },
@@ -141,7 +141,7 @@ export class ShardReads {
     return isUnified && revision > 0 && revision >= unifiedAt;
   }
 
-  /** Compacts the root first, which then brings along a shard that fails here. @throws ClusterError */
+  /** Compacts the root first, which brings along a shard that fails. @throws ClusterError */
   async compact(revision: number): Promise<void> {
     const { shards, parts } = this.#links;
     await this.#learn(revision);
