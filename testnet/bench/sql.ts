@@ -1,116 +1,199 @@
 /**
- * An aggregate over records of about 87 bytes, beside DuckDB loading and aggregating the same rows
- * in this process. Sketch: the node copies each record once into a pipe; the query's process
- * decodes it, scans its JSON for the types, and appends it. Scan and load overlap.
+ * Lookups among few and many records, a full aggregate, and the cost of an index to a put.
+ * `--records=N` sets the larger number, and `--released=FOLDER` also runs the aggregate on the
+ * release that is installed there. Sketch: a lookup is five messages to a warm process and five
+ * small statements in DuckDB. A scan copies each record once into a pipe, and the query's process
+ * parses its JSON meanwhile. An index adds one parse and one tree insertion to a put.
  */
-import { deepStrictEqual } from "node:assert";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { DuckDBInstance } from "@duckdb/node-api";
-import { bytesFromText, defined } from "@pyralog/chain/base";
+import { deepStrictEqual, equal } from "node:assert";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { bulkMethods, DataNode, querySql } from "@pyralog/wallet-cli/client";
+import {
+  awaitIndex,
+  columnsFromText,
+  dataMethods,
+  tableMethods,
+  type DataNode,
+} from "@pyralog/wallet-cli/client";
 import { Session } from "#processes";
-import { median, type Figure } from "./measure.ts";
+import { median, summaryOf, type Figure } from "./measure.ts";
+import {
+  columns,
+  ingest,
+  invoiceOf,
+  keyOf,
+  rowOf,
+  rowsAt,
+  startNode,
+  timed,
+  type Row,
+  type Running,
+} from "./sql/orders.ts";
+import { inDuckDb, inPostgres } from "./sql/yardsticks.ts";
 
-type Row = readonly [key: string, value: string];
+type Report = (figure: Figure) => void;
 
-const [small, large, rounds, batchRows] = [100_000, 1_000_000, 3, 4_000];
+interface Table {
+  readonly name: string;
+  readonly prefix: string;
+  readonly rows: readonly Row[];
+}
 
-export async function run(report: (figure: Figure) => void): Promise<void> {
-  const home = mkdtempSync(join(tmpdir(), "pyralog-bench-"));
-  const shape = { mode: "single", clusters: 1, reset: false, genesisPatch: undefined } as const;
-  const session = await Session.start({
-    ...shape,
-    home,
-    basePort: 36_656,
-    exited: () => undefined,
-  });
-  await session.ready();
-  const node = new DataNode(defined(session.network().clusters[0]?.nodes[0], "it runs").etcd);
+const flag = (name: string): string | undefined =>
+  process.argv.find((word) => word.startsWith(`--${name}=`))?.slice(name.length + 3);
+const [fewRecords, manyRecords] = [10_000, Number(flag("records") ?? 1_000_000)];
+const [lookupRounds, rounds, writers] = [200, 5, 64];
+const putsPerRound = Math.min(10_000, manyRecords / 10);
+
+export async function run(report: Report): Promise<void> {
+  const own = await startNode(Session, 36_656);
+  const started = [own];
   try {
-    const times: number[] = [];
-    for (const count of [small, large]) {
-      const { oursMs, theirsMs } = await measure(node, count);
-      const compared = `DuckDB's own load and query: ${Math.round(theirsMs)} ms`;
-      report({ figure: `aggregate of ${count} records`, value: oursMs, unit: "ms", compared });
-      times.push(oursMs);
-      if (count !== large) continue;
-      const figure = `aggregate of ${count} records, relative`;
-      report({ figure, value: oursMs / theirsMs, unit: "× DuckDB", compared: "goal ≤ 2" });
-    }
-    const value = (times[1] ?? 0) / (times[0] ?? 0);
-    report({ figure: "ten times the records", value, unit: "× the time", compared: "goal ≤ 10" });
+    const { node } = own;
+    const few = await createTable(node, { name: "few", count: fewRecords });
+    const many = await createTable(node, { name: "many", count: manyRecords });
+    await measureLookups(node, { few, many, report });
+    const folder = flag("released");
+    if (folder !== undefined) started.push(await startReleased(folder));
+    await measureAggregates(node, { table: many, released: started[1]?.node, report });
+    await measurePuts(node, { table: many, report });
   } finally {
-    node.close();
-    await session.stop();
-    rmSync(home, { recursive: true, force: true });
+    for (const { stop } of started) await stop();
   }
 }
 
-/** Measures wall time, since the work spans processes. Pyralog and DuckDB alternate. */
-async function measure(
+async function startReleased(folder: string): Promise<Running> {
+  const entry = pathToFileURL(resolve(folder, "testnet/src/processes/index.ts"));
+  const released: { readonly Session: typeof Session } = await import(entry.href);
+  return startNode(released.Session, 37_656);
+}
+
+async function createTable(
   node: DataNode,
-  count: number,
-): Promise<{ oursMs: number; theirsMs: number }> {
-  const prefix = `/orders-${count}/`;
+  { name, count }: { readonly name: string; readonly count: number },
+): Promise<Table> {
+  const prefix = `/${name}/`;
   const rows = Array.from({ length: count }, (_, index) => rowOf(prefix, index));
   await ingest(node, rows);
-  const query = `select customer, sum(total) from records('${prefix}') group by 1 order by 1`;
-  const ours: number[] = [];
-  const theirs: number[] = [];
+  const definition = { name, prefix: bytesFromText(prefix), columns: columnsFromText(columns) };
+  await node.call(tableMethods.create, { ...etcd.tableWire.empty(), ...definition });
+  await node.call(tableMethods.createIndex, { table: name, column: "invoice" });
+  await awaitIndex(() => node.call(tableMethods.list, { name }), { column: "invoice" });
+  return { name, prefix, rows };
+}
+
+/** Spreads the rounds over the table. */
+function pick({ rows }: Table, round: number): number {
+  return (round * 7919 * 131) % rows.length;
+}
+
+async function measureLookups(
+  node: DataNode,
+  { few, many, report }: { readonly few: Table; readonly many: Table; readonly report: Report },
+): Promise<void> {
+  const byKey = (table: Table, round: number): string => keyOf(table.prefix, pick(table, round));
+  const byInvoice = (table: Table, round: number): string => invoiceOf(pick(table, round));
+  const kinds = [
+    { kind: "key", column: "key", valueOf: byKey, from: ({ name }: Table) => name },
+    { kind: "index", column: "invoice", valueOf: byInvoice, from: ({ name }: Table) => name },
+    {
+      kind: "key in records()",
+      column: "key",
+      valueOf: byKey,
+      from: ({ prefix }: Table) => `records('${prefix}')`,
+    },
+  ];
+  const lists = kinds.map(({ column, valueOf }) =>
+    Array.from(
+      { length: lookupRounds },
+      (_, round) => `select * from orders where ${column} = '${valueOf(many, round)}'`,
+    ),
+  );
+  const theirs = await inPostgres(many.rows, lists);
+  for (const [at, { kind, column, valueOf, from }] of kinds.entries()) {
+    const times = new Map([few, many].map((table): [Table, number[]] => [table, []]));
+    for (let round = 0; round < lookupRounds; round++) {
+      for (const [table, ownTimes] of times) {
+        const query = [`select * from ${from(table)} where ${column} = $1`, valueOf(table, round)];
+        const [ms, rows] = await timed(() => rowsAt(node, query));
+        equal(rows.length, 1);
+        ownTimes.push(ms);
+      }
+    }
+    const [fewMs = 0, value = 0] = [...times.values()].map(median);
+    const postgres = theirs[at] === undefined ? "not installed" : `${theirs[at]} ms`;
+    const figure = `lookup by ${kind} among ${manyRecords}`;
+    const first = `the first: ${Math.round(times.get(many)?.[0] ?? 0)} ms`;
+    report({ figure, value, unit: "ms", compared: `goal ≤ 20; PostgreSQL: ${postgres}; ${first}` });
+    const unit = `× its time among ${fewRecords}`;
+    report({ figure: `lookup by ${kind}`, value: value / fewMs, unit, compared: "goal ≤ 2" });
+  }
+}
+
+/** The contenders alternate, so that they meet the same load. */
+async function measureAggregates(
+  node: DataNode,
+  given: { table: Table; released: DataNode | undefined; report: Report },
+): Promise<void> {
+  const { table, released, report } = given;
+  const records = `records('${table.prefix}')`;
+  const ours = { "a table": over(node, table.name), "records()": over(node, records) };
+  const others = [
+    { name: "DuckDB's own load and query", goal: 2, work: () => inDuckDb(table.rows) },
+  ];
+  if (released !== undefined) {
+    await ingest(released, table.rows);
+    others.push({ name: "the released records()", goal: 1, work: over(released, records) });
+  }
+  const works = [...Object.values(ours), ...others.map(({ work }) => work)];
+  const times = works.map((): number[] => []);
+  let expected: readonly string[] | undefined;
   for (let round = 0; round < rounds; round++) {
-    const startMs = performance.now();
-    const answer = await querySql((method) =>
-      node.call(method, { query, revisions: [], parameters: [] }),
-    );
-    const middleMs = performance.now();
-    const expected = await inDuckDb(rows);
-    theirs.push(performance.now() - middleMs);
-    ours.push(middleMs - startMs);
-    deepStrictEqual(answer.rows, expected);
+    for (const [at, work] of works.entries()) {
+      const [ms, rows] = await timed(work);
+      deepStrictEqual(rows, (expected ??= rows));
+      times[at]?.push(ms);
+    }
   }
-  return { oursMs: median(ours), theirsMs: median(theirs) };
-}
-
-function rowOf(prefix: string, index: number): Row {
-  const total = `${index % 997}.${String(index % 100).padStart(2, "0")}`;
-  const value = `{"customer":"customer-${index % 1000}","total":${total},"items":${index % 7},"paid":true}`;
-  return [prefix + String(index).padStart(8, "0"), value];
-}
-
-async function ingest(node: DataNode, rows: readonly Row[]): Promise<void> {
-  const ids = { kind: etcd.idKind.session, count: 1 };
-  const { first: client } = await node.call(bulkMethods.allocateIds, ids);
-  for (let at = 0; at < rows.length; at += batchRows) {
-    const puts = rows
-      .slice(at, at + batchRows)
-      .map(([key, value]) => ({ key: bytesFromText(key), value: bytesFromText(value), lease: 0n }));
-    await node.call(bulkMethods.ingest, { client, sequence: BigInt(at / batchRows + 1), puts });
+  const medians = times.map(median);
+  for (const [at, source] of Object.keys(ours).entries()) {
+    const [figure, value] = [`aggregate of ${source}, ${manyRecords} records`, medians[at] ?? 0];
+    report({ figure, value, unit: "ms" });
+    for (const [other, { name, goal }] of others.entries()) {
+      const ratio = value / (medians[2 + other] ?? 0);
+      report({ figure, value: ratio, unit: `× ${name}`, compared: `goal ≤ ${goal}` });
+    }
   }
 }
 
-/** Runs DuckDB with default settings, rows in memory and types known in advance. */
-async function inDuckDb(rows: readonly Row[]): Promise<readonly string[]> {
-  const instance = await DuckDBInstance.create(":memory:");
-  const connection = await instance.connect();
-  await connection.run(
-    "create table t (key varchar, value varchar, created bigint, modified bigint)",
-  );
-  const appender = await connection.createAppender("t");
-  for (const [key, value] of rows) {
-    appender.appendVarchar(key);
-    appender.appendVarchar(value);
-    appender.appendBigInt(2n);
-    appender.appendBigInt(2n);
-    appender.endRow();
+function over(node: DataNode, from: string): () => Promise<readonly string[]> {
+  return () => rowsAt(node, [`select customer, sum(total) from ${from} group by 1 order by 1`]);
+}
+
+async function measurePuts(
+  node: DataNode,
+  { table, report }: { readonly table: Table; readonly report: Report },
+): Promise<void> {
+  const putAll = async (prefix: string, round: number): Promise<void> => {
+    const first = manyRecords + round * putsPerRound;
+    const writer = async (_: unknown, offset: number): Promise<void> => {
+      for (let at = offset; at < putsPerRound; at += writers) {
+        const [key, value] = rowOf(prefix, first + at);
+        const record = { key: bytesFromText(key), value: bytesFromText(value) };
+        await node.call(dataMethods.put, { ...etcd.putRequestWire.empty(), ...record });
+      }
+    };
+    await Promise.all(Array.from({ length: writers }, writer));
+  };
+  const ratios: number[] = [];
+  // The first round warms the node up.
+  for (let round = 0; round <= rounds; round++) {
+    const [plainMs] = await timed(() => putAll("/plain/", round));
+    const [indexedMs] = await timed(() => putAll(table.prefix, round));
+    if (round > 0) ratios.push(indexedMs / plainMs);
   }
-  appender.closeSync();
-  const result = await connection.runAndReadAll(
-    `select value->>'customer', sum((value->>'total')::decimal(18,2)) from t group by 1 order by 1`,
-  );
-  connection.closeSync();
-  instance.closeSync();
-  return result.getRowsJson().map((row) => JSON.stringify(row));
+  const figure = `puts under one index of ${manyRecords} records`;
+  report({ figure, unit: "× the time without", ...summaryOf(ratios, "goal ≤ 1.5") });
 }

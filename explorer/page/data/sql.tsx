@@ -19,7 +19,10 @@ export function View(): VNode {
   const user = session.value?.user;
   return (
     <>
-      <Title text="SQL" about="Read-only queries. records('/orders/') is the table of a prefix.">
+      <Title
+        text="SQL"
+        about="Read-only queries. show tables lists the named tables, and records('/orders/') is the table of any prefix."
+      >
         {user !== undefined && <button onClick={signOut}>Sign out {user}</button>}
       </Title>
       {refusal !== null && (

@@ -103,6 +103,11 @@ describe("a named table", () => {
     const query = "select key, $2 from things where d = $1 and $3::int is null";
     const text = "'; drop table things; --\0";
     assert.deepEqual(await rowsOf(query, untyped("19.9", text, null)), [["/things/1", text]]);
+    assert.deepEqual(await rowsOf("select 1 from things where d = $1", untyped("19.904")), []);
+    const listed = "select i from things where i = any($1) and key = any($2)";
+    assert.deepEqual(await rowsOf(listed, untyped("[-7]", '["/things/1"]')), [[-7]]);
+    const { parameterTypes } = await database.query(listed, { mode: "describe" });
+    assert.deepEqual(parameterTypes, ["INTEGER[]", "VARCHAR[]"]);
     const parameters = [
       { text: "0.1", type: "numeric" },
       { text: '["9007199254740993", null]', type: "bigint[]" },

@@ -1,8 +1,7 @@
 /** The types of a query's parameters and columns, without executing it. */
-import type * as DuckDb from "@duckdb/node-api";
 import type { etcd } from "@pyralog/chain/codec";
 import { columnsOf } from "./encode-result.ts";
-import { bindAll, isParameterType, sampleOf } from "./parameters.ts";
+import { bindAll, impliedType, sampleOf } from "./parameters.ts";
 import type { Loading } from "./relations.ts";
 
 interface Description {
@@ -12,23 +11,19 @@ interface Description {
 
 /** A parameter whose type is neither given nor implied is VARCHAR. @throws DuckDB's errors */
 export async function describeQuery(loading: Loading): Promise<Description> {
-  const { workspace, query, statement, parameters, isDescribed } = loading;
+  const { workspace, query, parameters, isDescribed } = loading;
   const { connection } = workspace;
-  const count = statement.parameters.reduce((most, one) => Math.max(most, one), parameters.length);
   const implied = new Map<number, string>();
   const prepared = await connection.prepare(query);
   try {
-    if (count === 0) return { columns: columnsOf(prepared), parameterTypes: [] };
+    if (parameters.length === 0) return { columns: columnsOf(prepared), parameterTypes: [] };
     for (let index = 1; index <= prepared.parameterCount; index++) {
-      implied.set(Number(prepared.parameterName(index)), typeOf(prepared, index));
+      implied.set(Number(prepared.parameterName(index)), impliedType(prepared, index));
     }
   } finally {
     prepared.destroySync();
   }
-  const parameterTypes = Array.from(
-    { length: count },
-    (_, at) => parameters[at]?.type ?? implied.get(at + 1) ?? "VARCHAR",
-  );
+  const parameterTypes = parameters.map(({ type }, at) => type ?? implied.get(at + 1) ?? "VARCHAR");
   // DuckDB knows the columns of some queries only once their parameters have values.
   const described = await connection.prepare(`describe ${query}`);
   try {
@@ -39,16 +34,5 @@ export async function describeQuery(loading: Loading): Promise<Description> {
     return { columns, parameterTypes };
   } finally {
     described.destroySync();
-  }
-}
-
-function typeOf(prepared: DuckDb.DuckDBPreparedStatement, index: number): string {
-  try {
-    const type = prepared.parameterType(index);
-    const name = type.alias ?? type.toString();
-    return isParameterType(name) ? name : "VARCHAR";
-  } catch {
-    // The library throws for a type that DuckDB has not resolved.
-    return "VARCHAR";
   }
 }

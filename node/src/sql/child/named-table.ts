@@ -36,6 +36,7 @@ export class NamedTable implements Relation {
   readonly name: string;
   readonly prefix: Uint8Array;
   readonly indexes: ReadonlyMap<string, IndexedColumn>;
+  readonly columns: Relation["columns"];
   records = 0;
   readonly #parts: Parts;
   readonly #columns: readonly Column[];
@@ -53,6 +54,7 @@ export class NamedTable implements Relation {
     const indexed = columns.filter(({ name }) => table.indexes.some((one) => one.column === name));
     this.name = table.name;
     this.prefix = table.prefix;
+    this.columns = columnsOfView(table);
     this.indexes = new Map(indexed.map((column) => [folded(column.name), column]));
     this.#parts = parts;
     this.#columns = columns.filter(({ name }) => needed?.has(folded(name)) ?? true);
@@ -79,11 +81,11 @@ export class NamedTable implements Relation {
   }
 
   async create(): Promise<void> {
-    const { connection, table } = this.#parts;
+    const { connection } = this.#parts;
     const stored = ["key", ...this.#revisions, ...this.#columns.map(({ name }) => name)];
     await this.#pages.create(connection, stored.length);
     const rows = this.#pages.rows(stored.map((_, at) => (cell) => `${cell} as f${at}`));
-    const cells = columnsOfView(table).map(({ name, type }) => {
+    const cells = this.columns.map(({ name, type }) => {
       const at = stored.indexOf(name);
       const text = at < 0 ? "null" : `nullif(f${at}, '${this.#nothing}')`;
       return `${at === 0 ? "f0" : text}::${type} as ${identifier(name)}`;

@@ -34,6 +34,7 @@ export class PrefixTable implements Relation {
   readonly name: string;
   readonly prefix: Uint8Array;
   readonly indexes: Relation["indexes"] = new Map();
+  readonly columns: Relation["columns"] = [];
   readonly parsedFields = "all";
   records = 0;
   readonly #unreadable = { count: 0, firstKey: "" };

@@ -39,7 +39,7 @@ export interface Report {
 type Used = ReadonlyMap<Relation, readonly TableUse[]>;
 
 /** Also declares the user's other tables, if the query may look at the catalog. */
-export async function relationsOf(loading: Loading): Promise<Used> {
+export async function relationsOf(loading: Omit<Loading, "parameters">): Promise<Used> {
   const { workspace, query, statement } = loading;
   const { connection } = workspace;
   const ofKind = (kind: TableUse["kind"]): Map<string, TableUse[]> =>
@@ -62,7 +62,7 @@ export async function relationsOf(loading: Loading): Promise<Used> {
 
 async function tablesOf(
   names: readonly string[],
-  { store, statement }: Loading,
+  { store, statement }: Pick<Loading, "store" | "statement">,
 ): Promise<readonly etcd.Table[]> {
   const wantsAll = statement.showsCatalog || statement.uses.some(({ isCatalog }) => isCatalog);
   if (!wantsAll && names.length === 0) return [];

@@ -8,7 +8,7 @@ import { describeQuery } from "./describe-query.ts";
 import { encodeResult } from "./encode-result.ts";
 import type { Engine, Workspace } from "./engine.ts";
 import { inferColumns } from "./infer-columns.ts";
-import { bindAll, checkedParameters } from "./parameters.ts";
+import { bindAll, checkedParameters, withListTypes } from "./parameters.ts";
 import { PrefixTable } from "./prefix-table.ts";
 import { queryError } from "./query-error.ts";
 import type { Store } from "./reading/store.ts";
@@ -46,11 +46,15 @@ export async function answerQuery(
   const { memoryBytesMax } = order;
   let hint = "";
   try {
-    const loading = { engine, workspace, store, ...(await parse(query, { order, workspace })) };
-    const used = await relationsOf(loading);
+    const parsed = { engine, workspace, store, ...(await parse(query, { order, workspace })) };
+    const used = await relationsOf(parsed);
+    const relations = [...used.keys()];
+    const columns = relations.flatMap((relation) => relation.columns);
+    const given = withListTypes(order.parameters, { statement: parsed.statement, columns });
+    const loading = { ...parsed, parameters: checkedParameters(given) };
     const reports = await load(used, loading);
-    const prepared = { ...loading, order, relations: [...used.keys()] };
-    const empty = prepared.relations.find((one) => one instanceof PrefixTable && one.isEmpty);
+    const prepared = { ...loading, order, relations };
+    const empty = relations.find((one) => one instanceof PrefixTable && one.isEmpty);
     hint = empty ? `${empty.name} has no records, and so no fields. ` : "";
     if (loading.isDescribed) return await describe(prepared, explain === "" ? undefined : []);
     if (explain === "") return { bytes: await execute(prepared) };
@@ -64,14 +68,13 @@ export async function answerQuery(
 async function parse(
   query: string,
   { order, workspace }: Pick<Prepared, "order" | "workspace">,
-): Promise<Pick<Loading, "query" | "statement" | "parameters" | "isDescribed">> {
+): Promise<Pick<Loading, "query" | "statement" | "isDescribed">> {
   const serialize = "select json_serialize_sql($1::varchar)";
   const tree = (await workspace.connection.runAndReadAll(serialize, [query])).value(0, 0);
   const statement = statementFrom(String(tree));
-  const parameters = checkedParameters(order.parameters);
   const isDescribed = order.mode === "describe";
-  if (!isDescribed) assertGiven(statement.parameters, parameters);
-  return { query, statement, parameters, isDescribed };
+  if (!isDescribed) assertGiven(statement.parameters, order.parameters);
+  return { query, statement, isDescribed };
 }
 
 function assertGiven(numbers: readonly number[], given: readonly Parameter[]): void {

@@ -16,6 +16,8 @@ export interface Statement {
   readonly showsCatalog: boolean;
   /** The numbers of the parameters that it uses. */
   readonly parameters: readonly number[];
+  /** The parameters in `column = ANY($1)`, with the column's folded name; empty if it is none. */
+  readonly lists: ReadonlyMap<number, string>;
 }
 
 /** The allowed table functions. Others read files, change settings, or run unchecked SQL. */
@@ -54,6 +56,7 @@ export function statementFrom(serialized: string): Statement {
     needed: usesAll ? undefined : new Set([...references, ...receivers].map(folded)),
     showsCatalog: trees.some((tree) => tree["type"] === "SHOW_REF" && !tree["query"]),
     parameters: listAt(root, "statements.0.named_param_map").map(parameterNumber),
+    lists: new Map(trees.flatMap(listIn)),
   };
 }
 
@@ -99,6 +102,14 @@ function usesUnnamedColumns(tree: Tree, aliases: ReadonlySet<string>): boolean {
       ? listAt(tree, "qualified_name.path").at(-2)
       : listAt(tree, "column_names").at(-1);
   return typeof value === "string" && aliases.has(folded(value));
+}
+
+function listIn(tree: Tree): readonly (readonly [number, string])[] {
+  const call = tree["type"] === "SUBQUERY" ? at(tree, "subquery.node.select_list.0") : undefined;
+  const list = at(call, "function_name") === "unnest" ? at(call, "arguments.0.expression") : {};
+  if (at(list, "class") !== "PARAMETER") return [];
+  const column = listAt(tree, "child.column_names").at(-1);
+  return [[Number(at(list, "identifier")), typeof column === "string" ? folded(column) : ""]];
 }
 
 function parameterNumber(entry: unknown): number {

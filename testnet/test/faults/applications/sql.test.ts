@@ -116,6 +116,31 @@ describe("SQL on a node", () => {
     assert.equal(stdout, "text,n\n'=1+1,0.10\n");
   });
 
+  it("takes parameters from the library, the command and JSON, and finds them in an index", async () => {
+    await data.tables.create("orders", { prefix: "/orders/", columns: "customer integer, total decimal(18,2)" });
+    await data.tables.createIndex("orders", "total");
+    await data.put("/orders/x", '{"customer":7,"total":1000.1}');
+    const query = "select key from orders where total = $1";
+    const { rows } = await data.sql(`explain ${query}`, { parameters: [1000.1] });
+    assert.deepEqual(rows, [["orders", "index on total", 1n, "total"]]);
+    const values = ["it's", 2n ** 70n, true, null, new Date(0), [1, 2.5]];
+    const echo = await data.sql("select $1, $2, $3, $4, $5, $6", { parameters: values });
+    assert.deepEqual(echo.rows, [
+      [...values.slice(0, 4), "1970-01-01 00:00:00+00", ["1.0", "2.5"]],
+    ]);
+    await assert.rejects(data.sql(query, { parameters: [{}] }), { code: "USAGE" });
+    const { stdout } = await pyralog(query, "--param", "1000.10", "--format", "csv");
+    assert.equal(stdout, "key\n/orders/x\n");
+    const parameters = [{ value: "1000.1" }, { is_null: true }, { value: "7", type: "bigint" }];
+    const body = JSON.stringify({ query: `${query} and $2 is null and customer = $3`, parameters });
+    const posted = await fetch(new URL("/v3/sql/query", `http://${node.etcd}`), {
+      method: "POST",
+      body,
+    });
+    assert.deepEqual((await posted.json()).rows, ['["/orders/x"]']);
+    await data.delete("/orders/x");
+  });
+
   it("ends a query that exhausts memory or time, while blocks and puts go on", async () => {
     const [heightBefore, writesBefore] = [await height(), writes];
     const hungry = data.sql("select len(range(300000000))");

@@ -1,5 +1,5 @@
 /** Carries out a plan. The records come in key order, as in a scan, and each only once. */
-import type { KeyRange } from "#cluster/mvcc";
+import { isInside, type KeyRange } from "#cluster/mvcc";
 import { RecordCursor } from "../../record-cursor.ts";
 import { bytesOfText, clipped, everything, keysOfText, order } from "../../key-ranges.ts";
 import type { ReadPlan } from "../narrowing/read-plan.ts";
@@ -51,23 +51,26 @@ async function readFirst(
   reading: Reading & { readonly ranges: readonly KeyRange[] },
 ): Promise<void> {
   const { store, prefix, onPage } = reading;
-  let [left, from, greatest] = [rows, "", ""];
+  let [left, misses, from, greatest] = [rows, 0, "", ""];
   const unread = (ranges: readonly KeyRange[]): readonly KeyRange[] =>
     clipped(clipped(ranges, reading.range), { from, to: everything.to });
   const take = (page: Uint8Array): void => {
     for (const cursor = new RecordCursor(page); cursor.next();) {
       const text = bytesOfText(textOfCell(cursor.name));
       from = `${cursor.name}\0`;
-      if (left === 0 || !texts.some((one) => text >= one.from && text < one.to)) continue;
+      if (left === 0 || !texts.some((one) => isInside(one, text))) {
+        misses++;
+        continue;
+      }
       left--;
       if (text > greatest) greatest = text;
     }
     onPage(page);
   };
-  for (let round = 0, isDone = left === 0; !isDone; round++) {
+  for (let isDone = left === 0; !isDone;) {
     const before = from;
     // Where the keys that were read do not pass, the pages grow.
-    const firstRecords = Math.min(pageRecordsMax, Math.max(left, 2 ** round));
+    const firstRecords = Math.min(pageRecordsMax, left + misses);
     await store({ kind: "scan", prefix, ranges: unread(reading.ranges), firstRecords }, take);
     isDone = left === 0 || from === before;
   }

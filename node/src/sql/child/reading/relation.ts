@@ -8,6 +8,8 @@ export interface Relation {
   readonly prefix: Uint8Array;
   /** By folded name. */
   readonly indexes: ReadonlyMap<string, IndexedColumn>;
+  /** Those that are known before any record is read. */
+  readonly columns: readonly etcd.TableColumn[];
   /** How many were appended. */
   readonly records: number;
   /** For EXPLAIN. */
