@@ -21,6 +21,8 @@ const stringKinds: ReadonlySet<string> = new Set([
 ]);
 /** Integers that are canonical, and fit every integer type. */
 const smallInteger = /^(?:0|-?[1-9]\d{0,8})$/;
+/** Canonical, if it has as many decimal places as its type. */
+const plainAmount = /^(?:0|[1-9]\d*)\.\d+$/;
 const uuidPattern = /^[\da-f]{8}-[\da-f]{4}-[\da-f]{4}-[\da-f]{4}-[\da-f]{12}$/i;
 const bigintDigitsMax = 19;
 
@@ -84,6 +86,8 @@ function decimalFrom(
   text: string,
   { precision, scale }: { readonly precision: number; readonly scale: number },
 ): Converted {
+  const isFull = text.length <= precision + 1 && text[text.length - scale - 1] === ".";
+  if (isFull && plainAmount.test(text)) return ok(text);
   const number = parseExactNumber(text);
   if (number === undefined) return refused("must be a number");
   if (number.digits.length - number.exponent > scale) {

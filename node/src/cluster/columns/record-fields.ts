@@ -2,6 +2,7 @@ import { isUtf8 } from "node:buffer";
 import { JsonSpans, type Span } from "./json-spans.ts";
 
 const backslash = 0x5c;
+const shortBytesMax = 128;
 
 /** The top-level fields of one record at a time. Of two with one name, the last counts. */
 export class RecordFields {
@@ -10,9 +11,12 @@ export class RecordFields {
 
   /** Whether the value is a JSON object. Its bytes must not change while fields are read. */
   read({ bytes, start, end }: Span & { readonly bytes: Uint8Array }): boolean {
-    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset + start, end - start);
-    const isObject =
-      isUtf8(this.#bytes) && this.#json.scan(this.#bytes, { start: 0, end: end - start });
+    this.#bytes = Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, end);
+    // A view for `isUtf8` costs more than this loop over a short value.
+    let bits = end - start > shortBytesMax ? 0x80 : 0;
+    for (let at = start; at < end && bits < 0x80; at++) bits |= bytes[at] ?? 0;
+    const isText = bits < 0x80 || isUtf8(bytes.subarray(start, end));
+    const isObject = isText && this.#json.scan(this.#bytes, { start, end });
     if (!isObject) this.#json.length = 0;
     return isObject;
   }

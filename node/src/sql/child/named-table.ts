@@ -30,6 +30,8 @@ interface Faults {
 interface Column extends IndexedColumn {
   readonly isNotNull: boolean;
   readonly misfits: Faults;
+  /** Of the page that is being appended. */
+  readonly cells: string[];
 }
 
 export class NamedTable implements Relation {
@@ -50,7 +52,11 @@ export class NamedTable implements Relation {
 
   constructor(parts: Parts) {
     const { table, needed } = parts;
-    const columns = columnsOf(table).map((column) => ({ ...column, misfits: noFaults() }));
+    const columns = columnsOf(table).map((column) => ({
+      ...column,
+      misfits: noFaults(),
+      cells: [],
+    }));
     const indexed = columns.filter(({ name }) => table.indexes.some((one) => one.column === name));
     this.name = table.name;
     this.prefix = table.prefix;
@@ -99,23 +105,23 @@ export class NamedTable implements Relation {
     const { bytes, key, value } = cursor;
     const latin1 = bytes.toString("latin1");
     const keys: string[] = [];
-    const cells = this.#columns.map((): string[] => []);
     const revisions = this.#revisions.map((): number[] => []);
     while (cursor.next()) {
       revisions[0]?.push(cursor.createRevision);
       revisions[1]?.push(cursor.modRevision);
       const name = latin1.slice(key.start, key.end);
       keys.push(name);
-      if (cells.length === 0) continue;
+      if (this.#columns.length === 0) continue;
       const isObject = this.#fields.read({ bytes, start: value.start, end: value.end });
       if (!isObject) note(this.#unreadable, { key: name });
-      for (const [at, column] of this.#columns.entries()) {
-        cells[at]?.push((isObject ? this.#cellOf(column, name) : null) ?? this.#nothing);
+      for (const column of this.#columns) {
+        column.cells.push((isObject ? this.#cellOf(column, name) : null) ?? this.#nothing);
       }
     }
     if (keys.length === 0) return;
     this.records += keys.length;
     const { separator } = this.#pages;
+    const cells = this.#columns.map((column) => column.cells.splice(0));
     const joined = [...revisions, ...cells].map((column) => column.join(separator));
     this.#pages.append([this.#pages.joinBytes(keys).text, ...joined]);
   }

@@ -117,7 +117,10 @@ describe("SQL on a node", () => {
   });
 
   it("takes parameters from the library, the command and JSON, and finds them in an index", async () => {
-    await data.tables.create("orders", { prefix: "/orders/", columns: "customer integer, total decimal(18,2)" });
+    await data.tables.create("orders", {
+      prefix: "/orders/",
+      columns: "customer integer, total decimal(18,2)",
+    });
     await data.tables.createIndex("orders", "total");
     await data.put("/orders/x", '{"customer":7,"total":1000.1}');
     const query = "select key from orders where total = $1";
