@@ -11,7 +11,7 @@ const nobody = process.getuid?.() === 0 ? { uid: 65_534, gid: 65_534 } : {};
 export async function startOriginal() {
   const folder = mkdtempSync(join(tmpdir(), "judge-postgres-"));
   chmodSync(folder, 0o777);
-  const start = (name, ...args) =>
+  const start = (name: string, ...args: string[]) =>
     spawn(realpathSync(tool(name)), ["-D", join(folder, "data"), ...args], {
       ...nobody,
       cwd: folder,
@@ -29,7 +29,8 @@ export async function startOriginal() {
   const server = start("postgres", "-F", "-k", folder, "--listen_addresses=", "--timezone=UTC");
   const ended = once(server, "exit");
   const address = `host=${folder} user=judge dbname=postgres`;
-  const psql = (input) => run([tool("psql"), "-X", "-v", "ON_ERROR_STOP=1", address], { input });
+  const psql = (input: string) =>
+    run([tool("psql"), "-X", "-v", "ON_ERROR_STOP=1", address], { input });
   await eventually(() => psql("select 1"));
   const stop = async () => {
     server.kill("SIGQUIT");
