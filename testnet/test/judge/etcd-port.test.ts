@@ -200,6 +200,14 @@ describe(`the data port of an etcd${missing}`, () => {
     await assert.rejects(add("/o", activeActive), /the node's own keys/);
   });
 
+  it("refuses tables by name", async () => {
+    const [request, response] = [etcd.tableRequestWire, etcd.tablesResponseWire];
+    for (const name of ["Create", "List", "Find"]) {
+      const method = { path: `/pyralog.cluster.v1.Tables/${name}`, request, response };
+      await assert.rejects(node.through.call(method, request.empty()), /engine = "etcd": tables/);
+    }
+  });
+
   it("refuses shards by name", async () => {
     const [request, response] = [etcd.shardRequestWire, etcd.shardsResponseWire];
     for (const name of ["Map", "Join", "List", "Add", "Move", "Remove"]) {

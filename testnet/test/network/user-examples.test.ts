@@ -76,6 +76,12 @@ describe("the examples", function () {
     );
   });
 
+  it("find records by a table's index", async () => {
+    const printed = await run("tables.js");
+    assert.match(printed, /^refused: .* the field "total" must be a number/);
+    assert.match(printed, /read 2 by the index on customer: .*'\/invoices\/1'/s);
+  });
+
   it("watch a prefix", async () => {
     const printed = (await run("watch.js")).replaceAll(/^revision \d+: /gm, "");
     assert.equal(printed, "/jobs/42 = queued\n/jobs/42 = running\n/jobs/42 deleted\n");

@@ -24,6 +24,7 @@ import {
   everything,
   isEqual,
 } from "./a-height.ts";
+import { aTable, defining } from "../../tables/a-table.ts";
 
 const keys = (id: number, ...names: readonly string[]): etcd.ChainPart =>
   aPart(id, { success: names.map((name) => putInside(`a/${name}=1`)) });
@@ -132,6 +133,12 @@ describe("a part of a transaction across clusters", () => {
     cluster.do("chainHeight", aHeight(3, { outcomes: [anOutcome(3, false)] }));
     cluster.do("chainHeight", aHeight(4, { ...limits, parts: [keys(5, "4")] }));
     assert.equal(answerTo(cluster, 5), "yes");
+  });
+
+  it("is refused if a value does not fit a strict table", () => {
+    cluster.do("nothing", defining(cluster.machine, aTable({ prefix: "a/", isStrict: true })));
+    const fitting = aPart(2, { success: [putInside("a/1={}")] });
+    assert.deepEqual(bring(aPart(1, put), fitting), ["table", "yes"]);
   });
 
   it("is refused while the cluster is out of space", () => {
