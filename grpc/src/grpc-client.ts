@@ -35,6 +35,8 @@ export interface GrpcMethod<Request, Response> {
   readonly answerBytesMax?: number;
   /** Overrides the client's time limit for each response. */
   readonly answerMsMax?: number;
+  /** Headers for `call` and `exchange`. */
+  readonly metadata?: Readonly<Record<string, string>>;
 }
 
 export interface GrpcStreamCall<Request> {
@@ -108,7 +110,8 @@ export class GrpcClient {
   ): AsyncGenerator<Response> {
     const sender = new RequestSender(requests.map((one) => framed(method.request.encode(one))));
     const answerMsMax = method.answerMsMax ?? this.#options.answerMsMax ?? limits.patienceMs;
-    yield* answersIn(this.#send(method.path, { sender, answerMsMax }), method);
+    const { path, metadata = {} } = method;
+    yield* answersIn(this.#send(path, { sender, answerMsMax, metadata }), method);
   }
 
   /**

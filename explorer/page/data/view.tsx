@@ -27,7 +27,10 @@ export function View({ argument }: { argument: string }): VNode {
   const user = session.value?.user;
   return (
     <>
-      <Title text="Data" about="The keys of this node's cluster, through its etcd API.">
+      <Title
+        text="Data"
+        about="The keys of this node's cluster and its shards, through its etcd API."
+      >
         {user !== undefined && <button onClick={signOut}>Sign out {user}</button>}
       </Title>
       {refusal !== null && (

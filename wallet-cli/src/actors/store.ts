@@ -86,6 +86,12 @@ function entryOf({ key, value, createRevision, modRevision }: etcd.KeyValue): En
   return { key: decoder.decode(key), value: decoder.decode(value), createRevision, modRevision };
 }
 
+/** A shard did not answer in time, or its keys wait for one that does not. */
+function isBetweenShards(error: unknown): boolean {
+  const isLate = hasStatus(error, "deadlineExceeded") || hasStatus(error, "aborted");
+  return isLate && /etcdserver: (?:shard|replica): /.test(String(error));
+}
+
 export class Store {
   readonly #options: StoreOptions;
   readonly #batcher = new Batcher((request) => this.#call(dataMethods.txn, request));
@@ -180,7 +186,7 @@ export class Store {
         return value;
       } catch (error) {
         const isLost = error instanceof ClientError && error.code === "NODE_UNREACHABLE";
-        if (!isLost && !hasStatus(error, "unavailable")) throw error;
+        if (!isLost && !hasStatus(error, "unavailable") && !isBetweenShards(error)) throw error;
         if (this.#node === connected) this.#node = undefined;
         connected.then((node) => node.close()).catch(() => undefined);
         const most = this.#hasAnswered ? triesMax : this.#options.endpoints.length;

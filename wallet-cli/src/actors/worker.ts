@@ -86,7 +86,7 @@ export class ActorWorker {
     return [...this.#types.keys()];
   }
 
-  /** Resolves after `stop`. Rejects if it stops because its keys are on another shard. */
+  /** Resolves after `stop`. Rejects if it stops because its shard was removed, or is too old. */
   get ended(): Promise<void> {
     return this.#ended.promise;
   }
@@ -127,7 +127,7 @@ export class ActorWorker {
     const text = textOf(cause);
     // The retention lease was revoked, or lost in a restore.
     if (text.includes("requested lease not found")) this.#retention = undefined;
-    // No retry helps: the lease and the keys, or the keys themselves, are on different shards.
+    // No retry helps: the shards are not upgraded yet, or this node's shard was removed.
     if (!/etcdserver: shard: the (?:request spans|cluster is not)/.test(text)) return;
     if (this.#stopping !== undefined) return;
     this.#host.log(`stopping: ${text}`);

@@ -56,6 +56,7 @@ export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { bulkMethods } from "./bulk-methods.ts";
 export { DataNode, hasStatus, isTokenStale, type Method } from "./grpc.ts";
 export { enrolShard, shardMethods } from "./shard-methods.ts";
+export { ownersOf } from "./shard-owners.ts";
 export { ShardRouter } from "./shard-router.ts";
 export { NearestNode } from "./nearest-node.ts";
 export { discoveryMethods, replicaMethods } from "./replica-methods.ts";

@@ -1,15 +1,21 @@
 /**
  * Sends each key's requests to the shard that owns it. Any node forwards, so an old map or an
- * unreachable shard costs a hop and never a wrong answer.
+ * unreachable shard costs a hop and never a wrong answer. Each request names the highest revision
+ * seen so far, so that a write is ordered after the earlier ones on other shards.
  */
-import { compareBytes, equalBytes } from "@pyralog/chain/base";
+import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClientError } from "./client-error.ts";
 import type { Method } from "./grpc.ts";
 import { NearestNode } from "./nearest-node.ts";
 import { shardMethods } from "./shard-methods.ts";
+import { ownersOf } from "./shard-owners.ts";
 
 type Options = ConstructorParameters<typeof NearestNode>[0];
+
+interface Keyed {
+  readonly key: Uint8Array;
+}
 
 /** After this long, a call refreshes the map in the background. */
 const refreshMs = 1_000;
@@ -21,6 +27,8 @@ export class ShardRouter {
   readonly #direct = new Map<string, NearestNode>();
   readonly #connecting = new Set<NearestNode>();
   #known = etcd.shardsResponseWire.empty();
+  #ownerOf = ownersOf(this.#known.map);
+  #floor = 0n;
   #refreshedMs = 0;
   #isClosed = false;
 
@@ -34,7 +42,12 @@ export class ShardRouter {
     this.#refreshedMs = Number.POSITIVE_INFINITY;
     const asked = this.#entry.call(shardMethods.map, { request: {}, repeatable: true });
     const known = await asked.catch(() => undefined);
-    this.#known = known ?? this.#known;
+    if (known !== undefined) {
+      // The entry has failed over to another cluster, with revisions of its own.
+      if (known.map.shards[0]?.id !== this.#known.map.shards[0]?.id) this.#floor = 0n;
+      this.#known = known;
+      this.#ownerOf = ownersOf(known.map);
+    }
     const { assignments, ranges } = this.#known.map;
     const owners = new Set([...assignments, ...ranges].map(({ shard }) => shard));
     const others = this.#known.map.shards.filter(
@@ -44,8 +57,26 @@ export class ShardRouter {
     this.#refreshedMs = performance.now();
   }
 
-  /** As `NearestNode.call`. Falls back to the entry node if the shard is down or was removed. */
-  async call<Request extends { readonly key: Uint8Array }, Response>(
+  /** As `NearestNode.call`. */
+  async call<
+    Request extends Keyed,
+    Response extends { readonly header: etcd.ResponseHeader | undefined },
+  >(
+    method: Method<Request, Response>,
+    asked: { readonly request: Request; readonly repeatable: boolean },
+  ): Promise<Response> {
+    if (!this.#known.map.isUnified) return this.#send(method, asked);
+    const floor = this.#floor;
+    const metadata = { [etcd.revisionFloorHeader]: String(floor) };
+    const response = await this.#send({ ...method, metadata }, asked);
+    const revision = response.header?.revision ?? floor;
+    // A node that stays below the floor knows of no such revision, as after a restore.
+    if (revision < floor || revision > this.#floor) this.#floor = revision;
+    return response;
+  }
+
+  /** Falls back to the entry node if the shard is down or was removed. */
+  async #send<Request extends Keyed, Response>(
     method: Method<Request, Response>,
     asked: { readonly request: Request; readonly repeatable: boolean },
   ): Promise<Response> {
@@ -60,14 +91,7 @@ export class ShardRouter {
 
   nodeFor(key: Uint8Array): NearestNode {
     if (performance.now() - this.#refreshedMs > refreshMs) void this.refresh();
-    const { shards, assignments, ranges } = this.#known.map;
-    const range = ranges.findLast((one) => compareBytes(one.key, key) <= 0);
-    const isInside = range?.end.length === 0 || (range && compareBytes(key, range.end) < 0);
-    const found =
-      isInside === true
-        ? range
-        : assignments.findLast(({ prefix }) => equalBytes(prefix, key.subarray(0, prefix.length)));
-    const owner = found === undefined ? shards[0] : shards.find(({ id }) => id === found.shard);
+    const owner = this.#known.map.shards[this.#ownerOf(latin1FromBytes(key))];
     const direct = owner && this.#direct.get(owner.endpoints.join());
     return direct?.address === undefined ? this.#entry : direct;
   }

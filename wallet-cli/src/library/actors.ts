@@ -20,7 +20,7 @@ export interface Actors {
     options?: WorkerOptions,
   ): Promise<{
     stop(): Promise<void>;
-    /** Resolves after `stop`. Rejects if the worker stops because its keys are on another shard. */
+    /** Resolves after `stop`. Rejects if the worker stops because its shard was removed. */
     readonly ended: Promise<void>;
   }>;
   deadLetters(): AsyncIterable<DeadLetter>;

@@ -187,3 +187,6 @@ export const shardsResponseWire = message("pyralog.cluster.v1.ShardsResponse", {
   plan: repeated(7, plannedMoveWire),
 });
 export type ShardsResponse = MessageValue<typeof shardsResponseWire>;
+
+/** The gRPC header in which a client names the highest revision that it has seen on any shard. */
+export const revisionFloorHeader = "pyralog-revision-floor";

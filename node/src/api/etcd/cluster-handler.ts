@@ -74,6 +74,15 @@ export class ClusterHandler {
     if (token !== undefined) await this.replicator?.sharding.users.learn(token);
   }
 
+  /** Takes the revision that a known user has seen at other shards. @throws ClusterError */
+  acceptFloor(caller: Credentials): Promise<void> | undefined {
+    const text = caller.header(etcd.revisionFloorHeader);
+    if (text === undefined) return undefined;
+    const revision = /^\d{1,16}$/.test(text) ? Number(text) : Number.NaN;
+    if (!Number.isSafeInteger(revision)) throw new ClusterError("REVISION_FLOOR_INVALID");
+    return this.isAnonymous(caller) ? undefined : this.replicator?.sharding.floors.accept(revision);
+  }
+
   /** Set in a cluster of unified shards, where a lease may be any shard's. */
   get shardLeases(): ShardLeases | undefined {
     const { isUnified } = this.backend.machine.replicas.routes.shards;
@@ -129,7 +138,9 @@ export class ClusterHandler {
       this.assertPermitted(request, caller);
     }
     const header = { id: 0n, ...this.identityOf(caller) };
-    return valueOf(await inTime((this.replicator ?? this.backend).propose({ header, ...request })));
+    const answer = await inTime((this.replicator ?? this.backend).propose({ header, ...request }));
+    if (answer.kind === "ok") this.replicator?.sharding.floors.earn();
+    return valueOf(answer);
   }
 
   /** Proposes the server's own request, such as issuing a token to a user who is signing in. */

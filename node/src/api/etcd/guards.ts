@@ -75,7 +75,8 @@ function checked(
     const { isLearner, leader } = handler.backend.status();
     if (isLearner && !learnerPaths.has(path)) throw new ClusterError("LEARNER_UNSUPPORTED");
     if (leader === 0n && wantsLeader(caller)) throw new ClusterError("NO_LEADER");
-    return handler.renewToken(caller) ? undefined : handler.catchUp(caller);
+    if (handler.renewToken(caller)) return handler.acceptFloor(caller);
+    return handler.catchUp(caller).then(() => handler.acceptFloor(caller));
   };
   if (method.kind === "unary") {
     return {

@@ -176,6 +176,10 @@ const refusals = {
     unavailable,
     "shard: the snapshot was interrupted; take it again. It lost its connection to",
   ),
+  REVISION_FLOOR_INVALID: refusal(
+    invalidArgument,
+    "shard: the header pyralog-revision-floor is a revision in decimal digits",
+  ),
   SHARD_NOT_ROOT: refusal(failedPrecondition, "shard: users and roles are copied from the root"),
   SHARD_UNLISTED: refusal(
     failedPrecondition,

@@ -61,7 +61,7 @@ const secondsIn = (text: string | undefined): number | undefined =>
   text === undefined ? undefined : Math.ceil(quantityFrom(text, durations) / 1000);
 const jsonFrom = (value: unknown): Json => JSON.parse(JSON.stringify(value ?? null));
 
-/** Runs until SIGINT or SIGTERM, or until the keys move to another shard. */
+/** Runs until SIGINT or SIGTERM, or until its node's shard is removed. */
 export async function runActors(context: Context, words: RunWords): Promise<void> {
   const { output } = context;
   const types = await load(words.file);

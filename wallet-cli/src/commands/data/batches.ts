@@ -32,24 +32,29 @@ export async function* roundsOf(
   if (round.length > 0) yield round;
 }
 
-/** Each batch lies in one partition. Of records with the same key, only the last is kept. */
+/** Each batch lies in one partition and one shard. Of records with the same key, only the last is kept. */
 export function batchesOf(
   records: readonly FileRecord[],
-  limits: { readonly borders: readonly Uint8Array[]; readonly putsMax: number },
+  limits: {
+    readonly borders: readonly Uint8Array[];
+    readonly putsMax: number;
+    readonly shardOf?: (key: string) => number;
+  },
 ): readonly (readonly FileRecord[])[] {
   const borders = limits.borders.map(latin1FromBytes);
   const batches: FileRecord[][] = [];
   const open = new Map<number, { readonly records: FileRecord[]; bytes: number }>();
   for (const record of lastOfEachKey(records)) {
-    const partition = borders.findLastIndex((key) => key <= record.key);
-    let batch = open.get(partition);
+    const shard = limits.shardOf?.(record.key) ?? 0;
+    const place = shard * (borders.length + 1) + borders.findLastIndex((key) => key <= record.key);
+    let batch = open.get(place);
     if (
       batch === undefined ||
       batch.records.length === limits.putsMax ||
       batch.bytes + bytesOf(record) > batchBytesMax
     ) {
       batch = { records: [], bytes: 0 };
-      open.set(partition, batch);
+      open.set(place, batch);
       batches.push(batch.records);
     }
     batch.records.push(record);

@@ -1,6 +1,13 @@
 /** One write cannot touch keys of several partitions, so large writes are cut at their borders. */
 import { compareBytes } from "@pyralog/chain/base";
-import { bulkMethods, ClientError, type DataNode } from "#client";
+import {
+  bulkMethods,
+  ClientError,
+  hasStatus,
+  ownersOf,
+  shardMethods,
+  type DataNode,
+} from "#client";
 
 export function isAcrossPartitions(error: unknown): boolean {
   return error instanceof ClientError && error.message.includes("several partitions");
@@ -16,6 +23,16 @@ export async function fetchBorders(node: DataNode): Promise<readonly Uint8Array[
       .slice(1);
   } catch (error) {
     if (error instanceof ClientError && error.message.includes("not capable")) return [];
+    throw error;
+  }
+}
+
+/** Finds a key's shard; always the first where the server has none. */
+export async function fetchOwners(node: DataNode): Promise<(key: string) => number> {
+  try {
+    return ownersOf((await node.call(shardMethods.map, {})).map);
+  } catch (error) {
+    if (hasStatus(error, "unimplemented")) return () => 0;
     throw error;
   }
 }

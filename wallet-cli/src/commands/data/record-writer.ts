@@ -5,13 +5,20 @@ import { bulkMethods, dataMethods, hasStatus } from "#client";
 import { batchesOf, encodePuts } from "./batches.ts";
 import type { FileRecord } from "./file-record.ts";
 import type { Connection } from "./on-node.ts";
-import { fetchBorders, isAcrossPartitions } from "./partitions.ts";
+import { fetchBorders, fetchOwners, isAcrossPartitions } from "./partitions.ts";
 import { withRetries } from "./retry.ts";
 
 export interface Batch {
   readonly records: readonly FileRecord[];
   /** The same as an encoded bulk batch, without client and sequence. */
   readonly puts: Uint8Array;
+}
+
+interface Stream {
+  readonly client: bigint;
+  readonly borders: readonly Uint8Array[];
+  /** By the map at the start. A batch that a move has split since is only slower. */
+  readonly shardOf: (key: string) => number;
 }
 
 const ingest = { ...bulkMethods.ingest, request: etcd.packedBatchWire };
@@ -26,7 +33,7 @@ export class RecordWriter {
   revision = 0n;
   readonly #connection: Connection;
   /** Undefined for a plain etcd. */
-  #stream: { readonly client: bigint; readonly borders: readonly Uint8Array[] } | undefined;
+  #stream: Stream | undefined;
   /** Sequence number of this client's last acknowledged batch. */
   #sequence = 0n;
   #pending: Batch[] = [];
@@ -41,7 +48,11 @@ export class RecordWriter {
     try {
       const request = { kind: etcd.idKind.session, count: 1 };
       const { first: client } = await node.call(bulkMethods.allocateIds, request);
-      this.#stream = { client, borders: await fetchBorders(node) };
+      this.#stream = {
+        client,
+        borders: await fetchBorders(node),
+        shardOf: await fetchOwners(node),
+      };
       this.#sequence = 0n;
     } catch (error) {
       if (!hasStatus(error, "unimplemented")) throw error;
@@ -57,7 +68,7 @@ export class RecordWriter {
   /** Prepares a round for `write`. It may be called while the previous round is being written. */
   cut(round: readonly FileRecord[]): readonly Batch[] {
     const putsMax = this.#stream === undefined ? txnPutsMax : bulkPutsMax;
-    const batches = batchesOf(round, { borders: this.#stream?.borders ?? [], putsMax });
+    const batches = batchesOf(round, { borders: [], ...this.#stream, putsMax });
     return batches.map((records) => ({ records, puts: encodePuts(records) }));
   }
 

@@ -5,6 +5,7 @@ import { LinkError, type ClusterNetwork } from "#ports";
 import type { Administration } from "../administration.ts";
 import type { Calls } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
+import { ClientFloors } from "./client-floors.ts";
 import { Transactions } from "./commit/transactions.ts";
 import { attempt, hasCode, type Parts } from "../parts.ts";
 import { ShardLeases } from "./leases/shard-leases.ts";
@@ -46,6 +47,7 @@ export class Sharding {
   readonly links: ShardLinks;
   readonly reads: ShardReads;
   readonly transactions: Transactions;
+  readonly floors: ClientFloors;
   readonly leases: ShardLeases;
   readonly users: ShardUsers;
   readonly bulk: ShardBulk;
@@ -64,6 +66,7 @@ export class Sharding {
     this.reads = new ShardReads(this.links);
     this.transactions = new Transactions(this.links, () => this.leases);
     this.#local = new LocalShard(this.links, given.admin);
+    this.floors = new ClientFloors(this.links, this.reads);
     this.leases = new ShardLeases({ links: this.links, transactions: this.transactions });
     this.users = new ShardUsers(this.links, () => this.syncAll());
     this.bulk = new ShardBulk(this.links, this.transactions);

@@ -15,12 +15,12 @@ const encoded = ({ request }, fields) => request.encode({ ...request.empty(), ..
 const named = (name) => ({ ...etcd.authUserAddRequestWire.empty(), name, hashedPassword: name });
 
 export function clientOf(site, credentials = {}) {
-  const { token, user, signal = new AbortController().signal } = credentials;
+  const { token, user, floor, signal = new AbortController().signal } = credentials;
   const nowSecond = () => nowSecondOf(site);
   const handler = new ClusterHandler({ ...site, nowSecond });
   const methods = guarded(methodsOf(handler), handler);
   const methodOf = (name) => Object.entries(methods).find(([path]) => path.endsWith(name))[1];
-  const header = (name) => (name === "token" ? token : undefined);
+  const header = (name) => ({ token, [etcd.revisionFloorHeader]: floor })[name];
   const caller = { commonName: user, requestBytes: 0, decodedBytes: 0, signal, header };
 
   async function call(name, fields = {}) {

@@ -7,6 +7,10 @@ export const shardReadLimits = Object.freeze({
   serializableMsMax: 500,
   /** A progress request waits this long for the revisions of all shards. */
   latestMsMax: 200,
+  /** Revisions that a node skips on a client's word: per write, per second, and at most at once. */
+  floorPerWrite: 2_048,
+  floorPerSecond: 65_536,
+  floorStepMax: 16_777_216,
   /** A shard keeps a watch of another shard's client for this long between two polls. */
   feedIdleMsMax: 15_000,
   /** A read starts again at most this often because its revision was compacted meanwhile. */
