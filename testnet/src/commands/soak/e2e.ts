@@ -1,6 +1,7 @@
 /** The long form of `testnet/test/e2e`: more repetitions, with every node as the victim. */
 import { createPrng } from "@pyralog/chain/base";
 import { crashAll, crashOne, Ring, type Cut, type Fleet } from "#scenarios";
+import { runLong } from "./long.ts";
 import { onFleet } from "./on-fleet.ts";
 import type { SoakOptions, SoakReport } from "./suite.ts";
 
@@ -24,7 +25,13 @@ export async function soakEndToEnd(options: SoakOptions): Promise<SoakReport> {
     ...(await onFleet({ clusters: 4 }, (fleet) => crashes(fleet, { ...options, count }))),
     ...(await onFleet({ clusters: ringSize }, (fleet) => ring(fleet, { seed, count }))),
   ];
-  return { seeds: String(seed), counts: counts.join(", "), failures };
+  const bank = await runLong(["testnet/test/faults/applications/bank.test.ts"], options);
+  count(`bank transfers across shards: ${bank.counts}`);
+  return {
+    seeds: String(seed),
+    counts: counts.join(", "),
+    failures: [...failures, ...bank.failures],
+  };
 }
 
 async function crashes(

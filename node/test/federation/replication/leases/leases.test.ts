@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { sharedLeaseLimits } from "#cluster/shards";
+import { sized } from "../../../../../chain/test/sized.ts";
 import { putOf } from "../a-federation.ts";
 import { administer, keysOf, put, threeShards } from "../commit/three-shards.ts";
 import { addUsers, clientOf, move } from "./a-client.ts";
@@ -187,6 +188,30 @@ describe("a lease on shards", () => {
       await at[2].revoke(9n);
       await move(c0, ["b", "c2"]);
       assert.equal((await at[0].get("b1")).lease, 9n);
+    }),
+  );
+
+  it(
+    "that has expired waits for an unreachable shard, and holds up no other",
+    withClients(async ({ at, c1, c2, isolate, network, sleep, until }) => {
+      const { leases } = c1.backend.machine;
+      const shared = async (name) => {
+        const id = await at[1].grant();
+        await at[1].put(`${name}${id}=1`, id);
+        return id;
+      };
+      const expire = (id) => c1.backend.propose({ leaseRevoke: { id }, decidedAt: 1e9 });
+      const length = sized({ short: 3, long: 2 * sharedLeaseLimits.revocationsMax + 1 });
+      const stuck = await Promise.all(Array.from({ length }, () => shared("d")));
+      const free = await shared("a");
+      isolate(c2);
+      await Promise.all(stuck.map((id) => expire(id)));
+      await sleep(8_000);
+      await expire(free);
+      await sleep(1_000);
+      assert.deepEqual([leases.get(free), leases.expired.size], [undefined, length]);
+      network.heal();
+      await until(() => leases.size + c2.backend.machine.leases.size === 0);
     }),
   );
 

@@ -3,6 +3,7 @@
  * their homes, which may have been restored or removed.
  */
 import type { etcd } from "@pyralog/chain/codec";
+import { ClusterError } from "#cluster/mvcc";
 import {
   leaseCommandWire,
   sharedLeaseLimits as limits,
@@ -24,6 +25,8 @@ export class LeaseDuties {
   readonly #ending = new Set<bigint>();
   /** Leases whose revocation has failed in this round, so that the others get their turn. */
   readonly #failed = new Set<bigint>();
+  /** By unreachable shard: the one lease whose revocation tries it, while its others wait. */
+  readonly #probes = new Map<string, bigint>();
   #roundMs = 0;
   #audit = { atMs: 0, shards: 0, isRunning: false };
 
@@ -44,20 +47,38 @@ export class LeaseDuties {
   }
 
   #endExpired(): void {
-    const { links, server } = this.#given;
-    const { parts } = links;
-    for (const id of parts.member.machine.leases.expired) {
+    const { parts } = this.#given.links;
+    const { leases } = parts.member.machine;
+    for (const id of leases.expired) {
       if (this.#ending.size >= limits.revocationsMax) return;
       if (this.#ending.has(id) || this.#failed.has(id)) continue;
-      this.#ending.add(id);
-      const ending = server.end(id).catch((error: unknown) => {
-        if (this.#failed.size === 0) this.#roundMs = parts.monotonicMs;
-        this.#failed.add(id);
-        throw error;
-      });
-      parts.spawn(ending.finally(() => this.#ending.delete(id)));
+      const guests = leases.get(id)?.sharing?.guests ?? [];
+      const probed = guests.filter((guest) => this.#probes.has(guest));
+      if (probed.some((guest) => this.#ending.has(this.#probes.get(guest) ?? 0n))) continue;
+      for (const guest of probed) this.#probes.set(guest, id);
+      parts.spawn(this.#end(id, guests));
     }
     if (parts.monotonicMs - this.#roundMs >= limits.revocationRetryMs) this.#failed.clear();
+  }
+
+  async #end(id: bigint, guests: readonly string[]): Promise<void> {
+    const { links, server } = this.#given;
+    this.#ending.add(id);
+    try {
+      await server.end(id);
+      for (const guest of guests) this.#probes.delete(guest);
+    } catch (error) {
+      if (this.#failed.size === 0) this.#roundMs = links.parts.monotonicMs;
+      this.#failed.add(id);
+      const isUnreachable = error instanceof ClusterError && error.code === "REPLICA_UNREACHABLE";
+      const silent = guests.find(
+        (one) => isUnreachable && links.shards.get(one)?.name === error.detail,
+      );
+      if (silent !== undefined && !this.#probes.has(silent)) this.#probes.set(silent, id);
+      throw error;
+    } finally {
+      this.#ending.delete(id);
+    }
   }
 
   async #auditAll(): Promise<void> {
