@@ -57,7 +57,7 @@ export type { EtcdAccess } from "./etcd-access.ts";
 export { loadSignAccess } from "./etcd-access.ts";
 export { textFromEndpoints } from "./etcd-settings.ts";
 export { isExplorerUntouched, type Audience, type ExplorerConfig } from "./explorer-settings.ts";
-export { isPostgresMovable, postgresListeners } from "./listeners/postgres-settings.ts";
+export { postgresListeners } from "./listeners/postgres-settings.ts";
 export type { SqlConfig } from "./listeners/sql-settings.ts";
 export { cosmosListeners } from "./listeners/cosmos-settings.ts";
 export { isEthereumUntouched } from "./listeners/ethereum-settings.ts";

@@ -3,6 +3,7 @@ import type { SqlAccess, SqlQueries } from "#api/etcd";
 import type { Parameter } from "#sql";
 import { bufferOf, textOf } from "./fields.ts";
 import { anyUsesIn, withInLists, type AnyUse } from "./protocol/any-arrays.ts";
+import { withShortNames } from "./protocol/column-names.ts";
 import {
   isBinary,
   type Arguments,
@@ -46,7 +47,7 @@ export class Records {
       const type = (parameterTypes[index] ?? "") + (arrays.has(index) ? "[]" : "");
       return isOpen(oid) ? typeOfDuckDb(type).oid : oid;
     });
-    return { oids, columns: columns.map(columnFrom) };
+    return { oids, columns: withShortNames(columns, query.text).map(columnFrom) };
   }
 
   async execute(asked: Asked, bound: Arguments): Promise<Rows> {
@@ -70,7 +71,7 @@ export class Records {
       () => this.#queries.execute({ ...access, query: text, parameters }),
       access.caller.signal,
     );
-    return rowsFrom(result);
+    return rowsFrom({ ...result, columns: withShortNames(result.columns, query.text) });
   }
 
   /** DuckDB reads an untyped value itself, unless it is binary or may be an array or `bytea`. */

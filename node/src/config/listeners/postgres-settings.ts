@@ -4,6 +4,8 @@ import { tcpAddressOrNoneFromText, type TcpAddress } from "../values.ts";
 export interface PostgresConfig {
   /** Undefined if the PostgreSQL protocol is off. */
   readonly listen: TcpAddress | undefined;
+  /** The default address gives way to a PostgreSQL server, and to other nodes on the machine. */
+  readonly isMovable: boolean;
   readonly connectionsMax: number;
 }
 
@@ -11,16 +13,18 @@ const place = { file: "config.toml", section: "sql" } as const;
 const addressDefault = { host: "127.0.0.1", port: 5432 } as const;
 
 export function postgres(read: ReadSetting): PostgresConfig {
+  const listen = read(
+    place,
+    text("postgres_laddr", {
+      initial: `tcp://${addressDefault.host}:${addressDefault.port}`,
+      about: "Address for PostgreSQL's clients; empty disables it. The default moves if taken.",
+      wanted: 'write an address such as "tcp://127.0.0.1:5432", or "" for none',
+      parse: tcpAddressOrNoneFromText,
+    }),
+  );
   return {
-    listen: read(
-      place,
-      text("postgres_laddr", {
-        initial: `tcp://${addressDefault.host}:${addressDefault.port}`,
-        about: "Address for PostgreSQL's clients; empty disables it. The default moves if taken.",
-        wanted: 'write an address such as "tcp://127.0.0.1:5432", or "" for none',
-        parse: tcpAddressOrNoneFromText,
-      }),
-    ),
+    listen,
+    isMovable: listen?.host === addressDefault.host && listen.port === addressDefault.port,
     connectionsMax: read(
       place,
       count("max_connections", {
@@ -33,17 +37,12 @@ export function postgres(read: ReadSetting): PostgresConfig {
   };
 }
 
-/** The default address gives way to a PostgreSQL server, and to other nodes on the machine. */
-export function isPostgresMovable({ host, port }: TcpAddress): boolean {
-  return host === addressDefault.host && port === addressDefault.port;
-}
-
 /** The listener whose address must be free, if there is one. */
 export function postgresListeners(sql: {
   readonly access: string;
   readonly postgres: PostgresConfig;
 }): readonly (readonly [key: string, address: TcpAddress])[] {
-  const { listen } = sql.postgres;
-  const isFixed = sql.access !== "off" && listen !== undefined && !isPostgresMovable(listen);
+  const { listen, isMovable } = sql.postgres;
+  const isFixed = sql.access !== "off" && listen !== undefined && !isMovable;
   return isFixed ? [["sql.postgres_laddr", listen]] : [];
 }

@@ -3,7 +3,7 @@ import type { SqlQueries } from "#api/etcd";
 import type { TlsSettings } from "#api/grpc";
 import { Accounts, postgresLimits, PostgresServer } from "#api/postgres";
 import type { ClusterBackend } from "#cluster/machine";
-import { isPostgresMovable, textFromTcpAddress, type SqlConfig } from "#config";
+import { textFromTcpAddress, type SqlConfig } from "#config";
 import type { Log } from "#ports";
 import { listenAt } from "./listening.ts";
 
@@ -22,12 +22,11 @@ export async function openPostgres(
   sql: SqlConfig,
   parts: Parts,
 ): Promise<PostgresServer | undefined> {
-  const { listen, connectionsMax } = sql.postgres;
+  const { listen, isMovable, connectionsMax } = sql.postgres;
   if (listen === undefined || sql.access === "off") return undefined;
   const { tls, log } = parts;
   const accounts = new Accounts({ ...parts, sql, host: listen.host, hasTls: tls !== undefined });
   const server = new PostgresServer({ accounts, tls, connectionsMax, log });
-  const isMovable = isPostgresMovable(listen);
   for (let offset = 0; offset < postgresLimits.portsTried; offset++) {
     const wanted = { ...listen, port: listen.port + offset };
     try {

@@ -10,6 +10,7 @@ import { afterEach, beforeEach, describe, it } from "mocha";
 import pg from "pg";
 import { openPostgres } from "../../../../node/src/runtime/cluster/open-postgres.ts";
 import { LoneCluster } from "../../kit/lone-cluster.ts";
+import { portOf } from "../port-of.ts";
 import * as files from "../tls-certificates.ts";
 
 const host = "127.0.0.1";
@@ -177,6 +178,16 @@ describe("the PostgreSQL port", () => {
     const told = once(await logIn(), "error");
     await server.close();
     assert.equal((await told)[0].code, "57P01");
+  });
+
+  it("moves from a default address that is taken", async () => {
+    const postgres = { listen: { host, port: portOf(0) }, isMovable: true, connectionsMax: 1 };
+    const servers = [await open(partsOf({ postgres })), await open(partsOf({ postgres }))];
+    closing.push(...servers.map((server) => () => server.close()));
+    assert.deepEqual(
+      servers.map(({ port }) => port),
+      [portOf(0), portOf(1)],
+    );
   });
 
   it("fails to start on a chosen address that is taken, unless SQL is off", async () => {
