@@ -21,6 +21,7 @@ const rows = rowsFrom({
     { name: "days", type: "DATE[]" },
   ],
   rows: ['["1.50",["2030-01-31",null]]', "[null,[]]"],
+  bytes: 40,
   warnings: ["a warning"],
 });
 const oids = [16, 17, 20, 700, 701, 1007, 1009, 1082, 1083, 1184, 1186, 1231, 1700, 2950, 3802];

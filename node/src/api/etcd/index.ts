@@ -13,5 +13,5 @@ export { withPartitions, type PartitionClient } from "./partition-client.ts";
 export { Passwords, sharedPasswords } from "./passwords.ts";
 export { createProxyServer } from "./proxy/proxy-server.ts";
 export type { ClusterDirectory } from "./services/discovery.ts";
-export type { SqlAccess, SqlQueries } from "./sql/queries.ts";
+export type { SqlAccess, SqlQueries, SqlQuery } from "./sql/queries.ts";
 export { oneShardHeader } from "./services/maintenance.ts";

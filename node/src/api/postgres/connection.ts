@@ -195,7 +195,10 @@ export class Connection {
         return { kind: "description", description: await account.describe(query, running.signal) };
       }
       this.#host.assertRoom("result");
-      return { kind: "rows", rows: await account.execute(effect, running.signal) };
+      const rows = await account.execute(effect, running.signal);
+      // The queries that waited with this one may have taken the room.
+      this.#host.assertRoom("result");
+      return { kind: "rows", rows };
     } finally {
       clearTimeout(timer);
     }

@@ -1,8 +1,9 @@
 /** Describes and executes queries on records, with PostgreSQL's types in place of DuckDB's. */
-import type { SqlAccess, SqlQueries } from "#api/etcd";
-import type { Parameter } from "#sql";
+import type { SqlAccess, SqlQueries, SqlQuery } from "#api/etcd";
+import { inSlices } from "#api/grpc";
+import { SqlError, type Parameter } from "#sql";
 import { bufferOf, textOf } from "./fields.ts";
-import { anyUsesIn, withInLists, type AnyUse } from "./protocol/any-arrays.ts";
+import { anyUsesIn, operandsIn, withInLists, type AnyUse } from "./protocol/untyped-parameters.ts";
 import { withShortNames } from "./protocol/column-names.ts";
 import {
   isBinary,
@@ -13,6 +14,7 @@ import {
 } from "./protocol/effects.ts";
 import { QueryQueue } from "./query-queue.ts";
 import { parameterItems } from "./values/arrays.ts";
+import { indexRows } from "./values/index-rows.ts";
 import { parameterFrom } from "./values/parameters.ts";
 import { columnFrom, rowsFrom } from "./values/rows.ts";
 import { typeOfDuckDb, typeOfOid } from "./values/types.ts";
@@ -38,9 +40,9 @@ export class Records {
     const uses = untypedArraysOf(query);
     const text = withInLists(query.text, { uses, listOf: (index) => `$${index + 1}` });
     const parameters = query.oids.map((oid) => ({ text: null, type: typeOfOid(oid)?.duckDb }));
-    const { columns, parameterTypes } = await this.#queue.run(
-      () => this.#queries.describe({ ...access, query: text, parameters }),
-      access.caller.signal,
+    const { columns, parameterTypes } = await this.#run(
+      { ...access, query: text, parameters },
+      (one) => this.#queries.describe(one),
     );
     const arrays = new Set(uses.map(({ index }) => index));
     const oids = query.oids.map((oid, index) => {
@@ -67,11 +69,27 @@ export class Records {
       lists.set(index, items.length === 0 ? `select ${list} where false` : list);
     }
     const text = withInLists(query.text, { uses, listOf: (index) => lists.get(index) ?? "" });
-    const result = await this.#queue.run(
-      () => this.#queries.execute({ ...access, query: text, parameters }),
-      access.caller.signal,
+    const response = await this.#run({ ...access, query: text, parameters }, (one) =>
+      this.#queries.execute(one),
     );
+    const result = await inSlices(indexRows(response), access.caller);
     return rowsFrom({ ...result, columns: withShortNames(result.columns, query.text) });
+  }
+
+  /** DuckDB infers no type for `$1` in `total * $1`, so such a query is tried again with numbers. */
+  #run<Value>(query: SqlQuery, ask: (query: SqlQuery) => Promise<Value>): Promise<Value> {
+    const withNumbers = (error: unknown): Promise<Value> => {
+      if (!(error instanceof SqlError) || error.kind !== "binding") throw error;
+      const operands = operandsIn(query.query).filter(
+        (at) => query.parameters[at]?.type === undefined,
+      );
+      if (operands.length === 0) throw error;
+      const parameters = query.parameters.map((one, at) =>
+        operands.includes(at) ? { ...one, type: "DECIMAL" } : one,
+      );
+      return ask({ ...query, parameters });
+    };
+    return this.#queue.run(() => ask(query).catch(withNumbers), query.caller.signal);
   }
 
   /** DuckDB reads an untyped value itself, unless it is binary or may be an array or `bytea`. */

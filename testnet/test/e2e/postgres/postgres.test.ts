@@ -142,7 +142,7 @@ describe("the PostgreSQL port", () => {
     assert.deepEqual((await staying.query("select 1 + 1 as n")).rows, [{ n: 2 }]);
   });
 
-  it("infers the type of an array that a column is compared with", async () => {
+  it("infers the types of arrays in comparisons, and of operands", async () => {
     const client = await (await serve()).logIn();
     const among = async (condition, ...values) => {
       const text = `select list(n::int order by n) as n from range(4) as t(n) where ${condition}`;
@@ -152,6 +152,7 @@ describe("the PostgreSQL port", () => {
     assert.deepEqual(await among("n <> all ($1) and n != all($2)", [1, 2], []), [0, 3]);
     assert.deepEqual(await among("n = any($1) or n + 1 = any($1)", [2, null]), [1, 2]);
     assert.deepEqual(await among("n = any($1) or n = any($2)", [], null), null);
+    assert.deepEqual(await among("n * 1.0 * $1 > $2 + 1", 1.5, 2), [3]);
     assert.deepEqual(await among("n >= any($1::int[])", [2]), [2, 3]);
     assert.deepEqual(
       await among(

@@ -17,7 +17,7 @@ public class Report {
 
       // The driver prepares it at the fifth execution, and then asks for binary results.
       PreparedStatement statement = connection.prepareStatement(
-          "select total, placed, count(*) over () as n from \"public\".\"orders\""
+          "select total, placed, count(*) over () as n from shop.\"public\".\"orders\""
               + " where customer = ? and total > ? and placed > ? limit ?");
       for (int turn = 0; turn < 10; turn++) {
         statement.setString(1, "grace");

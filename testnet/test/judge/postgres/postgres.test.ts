@@ -150,6 +150,7 @@ describe("the PostgreSQL protocol", () => {
 
     for (const [text, code] of Object.entries({
       "select set_config('session_authorization', 'pyralog', true)": "42501",
+      "select set_config_as_superuser('role', 'pyralog', true) from pg_am": "42501",
       "select pg_read_file('PG_VERSION')": "42501",
       "with d as (delete from pg_class returning 1) select * from d": "25006",
       "select * into copy from pg_class": "25006",

@@ -75,5 +75,5 @@ export const queries = [
   "select date '0001-01-01' - 400 as a, timestamp '0001-01-01' - interval '1 hour' as b",
   String.raw`select 'a'::bytea || '\x00'::bytea || '\x5c'::bytea || '\xff'::bytea as a`,
   'select count(*), sum(c3), max(s.c2) as "max(a)", array[]::int[] as c from samples s',
-  "select c2::bigint, s.c3::text, coalesce(c2, 1), count(*) over () from samples s order by key",
+  "select c2::bigint, s.c3::text, coalesce(c2, 1), count(*) over (), c2 > 0 from samples s order by key",
 ];

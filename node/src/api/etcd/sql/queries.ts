@@ -44,10 +44,9 @@ export class SqlQueries {
     this.#runner = sql === undefined || sql.access === "off" ? undefined : new QueryRunner(sql);
   }
 
-  /** Rows are JSON arrays as in gRPC's response, except that a negative zero is the string `-0`. */
-  async execute(query: SqlQuery): Promise<etcd.SqlResponse> {
-    const { bytes, revisions } = await this.run("exact", query);
-    return { ...etcd.sqlResponseWire.decode(bytes), revisions };
+  /** An encoded SqlResponse as gRPC's, except that a negative zero is the string `-0`. */
+  async execute(query: SqlQuery): Promise<Uint8Array> {
+    return (await this.run("exact", query)).bytes;
   }
 
   /** Reads no record of a named table. */

@@ -12,14 +12,25 @@ import type { CatalogAnswer, CatalogOrder, CatalogTable } from "./messages.ts";
 const owner = "pyralog";
 /** A transaction is not kept for longer, since `now()` is the time of its start. */
 const viewMs = 3000;
-const settings = ["shared_buffers=8MB", "max_locks_per_transaction=512", "max_wal_size=32MB"];
+const settings = [
+  "jit=off",
+  "shared_buffers=8MB",
+  "max_locks_per_transaction=512",
+  "max_wal_size=32MB",
+];
 /** PostgreSQL reserves these names, but a record's field may have them. */
 const systemColumns = new Set(["tableoid", "xmin", "xmax", "cmin", "cmax", "ctid"]);
 
-/** `set_config` could take the superuser's role back. */
+/** `set_config` could take the superuser's role back. asyncpg calls it to turn JIT off. */
 const lockdown = `
-  create role reader;
+  create role reader login;
   revoke execute on function set_config from public;
+  alter function set_config rename to set_config_as_superuser;
+  create function pg_catalog.set_config(text, text, boolean) returns text language plpgsql as $$
+    begin
+      if $1 = 'jit' and $2 = 'off' then return $2; end if;
+      raise insufficient_privilege using message = 'set_config is not supported', hint = 'Use SET.';
+    end $$;
   delete from pg_database where datname <> current_database();
   delete from pg_shdescription`;
 

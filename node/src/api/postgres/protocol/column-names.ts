@@ -10,7 +10,7 @@ export function withShortNames<Named extends Pick<Column, "name">>(
   columns: readonly Named[],
   query: string,
 ): readonly Named[] {
-  if (!columns.some(({ name }) => call.test(name))) return columns;
+  if (!columns.some(({ name }) => /[($]/.test(name))) return columns;
   const [tokens = []] = tokenize(query);
   const called = new Set(
     tokens.filter((_, at) => isText(tokens[at + 1], "(")).map(({ text }) => text),
@@ -19,6 +19,7 @@ export function withShortNames<Named extends Pick<Column, "name">>(
   return columns.map((column) => {
     const { name } = column;
     if (written.has(name)) return column;
+    if (/^(?:\(.* .*\)|\$\d+)$/s.test(name)) return { ...column, name: "?column?" };
     const short = call
       .exec(name)?.[1]
       ?.replace(/^count_star$/, "count")

@@ -7,6 +7,7 @@ import type { Column, Formats, Login, Query, Rows, Steps } from "./effects.ts";
 import { pingRows, showRows } from "./local-rows.ts";
 import { Named, type Portal, type Statement } from "./prepared.ts";
 import * as replies from "./replies.ts";
+import { withoutDatabase } from "./route.ts";
 import { durationMs } from "./settings.ts";
 import type { Started } from "./startup.ts";
 import { Transaction } from "./transaction.ts";
@@ -126,7 +127,7 @@ export class Executor {
 
   #queryOf({ engine, text }: Select, { oids }: Statement): Query {
     const timeoutMs = durationMs(this.transaction.setting("statement_timeout"));
-    return { engine, text, oids, timeoutMs };
+    return { engine, text: withoutDatabase(text, this.#login.database), oids, timeoutMs };
   }
 
   *#declare({ name, isHeld, select }: Command & { kind: "declare" }, portal: Portal): Steps {

@@ -1,5 +1,5 @@
 /** The messages that the server sends. */
-import { int16, int32, message, sized, string, type Value } from "../fields.ts";
+import { int16, int32, message, string, type Value } from "../fields.ts";
 import { PostgresError, type Condition } from "../postgres-error.ts";
 import { isBinary, type Column, type Formats } from "./effects.ts";
 
@@ -51,7 +51,15 @@ export function rowDescription(
 }
 
 export function dataRow(values: readonly Value[]): Uint8Array {
-  return message("D", [int16(values.length), ...sized(values)]);
+  const row = Buffer.allocUnsafe(values.reduce((sum, value) => sum + 4 + (value?.length ?? 0), 7));
+  row.write("D");
+  let offset = row.writeUInt16BE(values.length, row.writeInt32BE(row.length - 1, 1));
+  for (const value of values) {
+    offset = row.writeInt32BE(value?.length ?? -1, offset);
+    if (value !== undefined) row.set(value, offset);
+    offset += value?.length ?? 0;
+  }
+  return row;
 }
 
 export function errorResponse(error: PostgresError): Uint8Array {

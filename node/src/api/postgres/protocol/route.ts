@@ -1,6 +1,6 @@
 /** Decides who answers a query: the session itself, the catalog, or the engine with the records. */
 import type { Query } from "./effects.ts";
-import { isText, type Token } from "./tokens.ts";
+import { isText, tokenize, type Token } from "./tokens.ts";
 
 /** A query that pools and drivers send to test a connection or to learn about it. */
 export interface Ping {
@@ -34,6 +34,22 @@ export function pingFrom(tokens: readonly Token[]): Ping | undefined {
   const name = found["call"] ?? found["keyword"];
   const value = name ?? String(Number(found["integer"]));
   return { kind: "ping", value, column: found["alias"] ?? name ?? "?column?" };
+}
+
+/** Tools write `database.public.table`, but DuckDB knows the database by another name. */
+export function withoutDatabase(text: string, database: string): string {
+  if (!/public/i.test(text)) return text;
+  const [tokens = []] = tokenize(text);
+  let [kept, from] = ["", 0];
+  for (const [at, { kind, text: name, start }] of tokens.entries()) {
+    const schema = tokens[at + 2];
+    if (kind === "string" || name !== database || schema?.text !== "public" || start < from)
+      continue;
+    if (!isText(tokens[at + 1], ".") || !isText(tokens[at + 3], ".")) continue;
+    kept += `${text.slice(from, start)} `;
+    from = schema.start;
+  }
+  return kept + text.slice(from);
 }
 
 /** A column that is merely named `pg_rating` or `version` does not make a catalog query. */

@@ -7,25 +7,24 @@ interface DuckDbColumn {
   readonly type: string;
 }
 
-interface Result {
+export interface Result {
   readonly columns: readonly DuckDbColumn[];
   /** JSON arrays. */
-  readonly rows: readonly string[];
+  readonly rows: Pick<readonly string[], "length" | "at">;
+  /** The memory of the rows, unless they are few. */
+  readonly bytes?: number;
   readonly warnings?: readonly string[];
 }
 
-/** A string's header and its place in the array. */
-const rowOverheadBytes = 32;
-
-export function rowsFrom({ columns, rows, warnings = [] }: Result): Rows {
+export function rowsFrom({ columns, rows, bytes = 0, warnings = [] }: Result): Rows {
   const formats = columns.map(({ type }) => typeOfDuckDb(type).format);
   return {
     columns: columns.map(columnFrom),
     count: rows.length,
-    bytes: rows.reduce((sum, row) => sum + row.length + rowOverheadBytes, 0),
+    bytes,
     warnings,
     at(index, wanted) {
-      const values: readonly unknown[] = JSON.parse(rows[index] ?? "[]");
+      const values: readonly unknown[] = JSON.parse(rows.at(index) ?? "[]");
       return formats.map((format, column) => {
         if (values[column] === null) return undefined;
         const text = format.fromJson(values[column]);

@@ -57,7 +57,7 @@ function answerTo(effect, type) {
   if (/fail/.test(effect.query.text)) {
     return { kind: "failed", error: new PostgresError("undefinedTable", "no such table") };
   }
-  const rows = rowsFrom({ columns: [{ name: "n", type }], rows: ["[1]", "[2]", "[3]"] });
+  const rows = rowsFrom({ columns: [{ name: "n", type }], rows: ["[1]", "[2]", "[3]"], bytes: 9 });
   if (effect.kind === "execute") return { kind: "rows", rows };
   const oids = effect.query.oids.map(() => 25);
   return { kind: "description", description: { oids, columns: rows.columns } };

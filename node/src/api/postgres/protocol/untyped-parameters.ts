@@ -1,6 +1,6 @@
 /**
- * Drivers send the array of `id = any($1)` without a type. DuckDB infers none there, but does for
- * each value of `id in ($1, $2)`, so the comparison is rewritten to that.
+ * Finds the parameters whose type PostgreSQL infers and DuckDB does not. It infers none for the
+ * array of `id = any($1)`, but does for each value of `id in ($1, $2)`, which is written instead.
  */
 import { postgresLimits as limits } from "../limits.ts";
 import { PostgresError } from "../postgres-error.ts";
@@ -46,6 +46,16 @@ export function withInLists(
     throw new PostgresError("programLimitExceeded", "the arrays are too long").with({ hint });
   }
   return parts.join("") + text.slice(uses.at(-1)?.end ?? 0);
+}
+
+/** The parameters next to an arithmetic operator, counted from zero. */
+export function operandsIn(text: string): readonly number[] {
+  const [tokens = []] = tokenize(text);
+  const isOperator = (at: number): boolean =>
+    ["+", "-", "*", "/", "%"].some((one) => isText(tokens[at], one));
+  return tokens
+    .filter(({ kind }, at) => kind === "parameter" && (isOperator(at - 1) || isOperator(at + 1)))
+    .map((token) => Number(token.text) - 1);
 }
 
 function useAt(tokens: readonly Token[], at: number): Omit<AnyUse, "index"> | undefined {
