@@ -20,6 +20,7 @@ export { DataMember, refuseTaken, untilServed, withClient } from "./large/data-m
 export { ingestLarge, inTenths, largePut, type Ingest } from "./large/large-load.ts";
 export { runLargeStore } from "./large/large-store.ts";
 export type { Phase } from "./large/phases.ts";
+export { RecordWrites, tinyCache } from "./large/record-writes.ts";
 export { storeMethods } from "./large/store-methods.ts";
 export { loseLeaders, type LeadersLost } from "./lose-leaders.ts";
 export { loseSigners, signerAmong } from "./lose-signers.ts";

@@ -13,7 +13,7 @@ import {
 } from "@pyralog/wallet-cli/client";
 import { addressFromText } from "@pyralog/wallet-cli/render";
 import { acrossFailpoints } from "@pyralog/testnet/failpoints";
-import { dieAt, Fleet } from "@pyralog/testnet/scenarios";
+import { dieAt, Fleet, tinyCache } from "@pyralog/testnet/scenarios";
 import { Buyer } from "../../bench/across/buyer.ts";
 import { aHome, removeHome } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
@@ -42,7 +42,13 @@ describe("two clusters of which one dies at each step of a transaction", functio
 
   before(async () => {
     home = aHome();
-    fleet = await Fleet.create({ home, clusters: 2, basePort, settings, servesData: true });
+    fleet = await Fleet.create({
+      home,
+      clusters: 2,
+      basePort,
+      settings: { ...settings, ...tinyCache },
+      servesData: true,
+    });
     fleet.start();
     await fleet.reach(2n);
     const account = addressFromText(fleet.accounts[0]?.address ?? "", "pyr");

@@ -15,7 +15,7 @@ describe("a cross-cluster transaction under faults", () => {
 
   before(async () => {
     home = aHome();
-    network = await startLocalNetwork({ home });
+    network = await startLocalNetwork({ home, isCacheTiny: true });
     sale = new Sale(network);
   });
 

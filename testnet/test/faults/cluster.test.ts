@@ -72,7 +72,12 @@ describe("a cluster of three machines", () => {
 
   before(async () => {
     home = aHome();
-    network = await startLocalNetwork({ home, clusters: 1, args: ["--nodes=3"] });
+    network = await startLocalNetwork({
+      home,
+      clusters: 1,
+      args: ["--nodes=3"],
+      isCacheTiny: true,
+    });
     const nodes = network.ready.clusters.flatMap((cluster) => cluster.nodes);
     assert.deepEqual(
       nodes.map(({ name }) => name),

@@ -9,6 +9,7 @@ const basePort = 24_656;
 export interface FleetShape {
   readonly clusters: number;
   readonly settings?: Readonly<Record<string, string>>;
+  readonly servesData?: boolean;
   readonly genesisPatch?: unknown;
 }
 

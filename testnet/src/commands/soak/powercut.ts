@@ -1,7 +1,7 @@
 /**
  * Power cuts for a sole validator on a loop-mounted ext4: the file system is shut down during
- * payments, losing unsynced data. The node is frozen first, since a sync that races the cut may
- * succeed and still lose its data. Needs root, loop devices and gcc.
+ * payments and puts, losing unsynced data. The node is frozen first, since a sync that races the
+ * cut may succeed and still lose its data. Needs root, loop devices and gcc.
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
@@ -10,14 +10,19 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { createPrng } from "@pyralog/chain/base";
-import { Fleet, PowerCuts } from "#scenarios";
+import { Fleet, PowerCuts, RecordWrites, tinyCache } from "#scenarios";
 import type { SoakOptions, SoakReport } from "./suite.ts";
 
 const cuts = 50;
-const imageBytes = "512M";
+/** Sparse. With under 512 MiB free, a member refuses puts. */
+const imageBytes = "2G";
 const momentMsMax = 700;
 const basePort = 24_356;
-const settings = { "consensus.timeout_commit": "10ms", "consensus.timeout_propose": "1s" };
+const settings = {
+  "consensus.timeout_commit": "10ms",
+  "consensus.timeout_propose": "1s",
+  ...tinyCache,
+};
 const source = fileURLToPath(new URL("../../../tools/cut-power.c", import.meta.url));
 
 export async function soakPowerCuts({ seed, say }: SoakOptions): Promise<SoakReport> {
@@ -33,10 +38,17 @@ export async function soakPowerCuts({ seed, say }: SoakOptions): Promise<SoakRep
   const mount = (): void => void execFileSync("mount", ["-o", "loop", image, disk]);
   const prng = createPrng(seed);
   mount();
-  const fleet = await Fleet.create({ home: join(disk, "net"), clusters: 1, basePort, settings });
+  const fleet = await Fleet.create({
+    home: join(disk, "net"),
+    clusters: 1,
+    basePort,
+    settings,
+    servesData: true,
+  });
   // Sync the new keys and genesis, since a cut right after set-up is not under test.
   execFileSync("sync", ["-f", disk]);
   const scene = await PowerCuts.create(fleet, prng.fork());
+  const records = new RecordWrites(fleet);
   try {
     for (let cut = 1; cut <= cuts; cut++) {
       await scene.goOn();
@@ -50,11 +62,12 @@ export async function soakPowerCuts({ seed, say }: SoakOptions): Promise<SoakRep
       say(`cut ${cut}: height ${scene.height}, ${scene.acknowledged} payments acknowledged`);
     }
     await scene.check();
+    await records.check();
     await fleet.stop();
     const { acknowledged, height, signatures } = scene;
     const counts =
       `${cuts} power cuts on ext4, ${height} heights, ` +
-      `${acknowledged} payments kept, ${signatures} signatures`;
+      `${acknowledged} payments and ${records.acknowledged} puts kept, ${signatures} signatures`;
     return { seeds, counts, failures: [] };
   } catch (error) {
     await scene.end();
@@ -64,6 +77,7 @@ export async function soakPowerCuts({ seed, say }: SoakOptions): Promise<SoakRep
       failures: [error instanceof Error ? error.message : String(error)],
     };
   } finally {
+    records.end();
     await fleet.stop();
     spawnSync("umount", ["-l", disk]);
     rmSync(root, { recursive: true, force: true });

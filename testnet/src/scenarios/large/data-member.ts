@@ -95,6 +95,13 @@ export class DataMember {
     return untilServed(this.url, () => this.assertRunning());
   }
 
+  /** The kernel's high-water mark of the node's memory; zero if it is not running on Linux. */
+  get peakBytes(): number {
+    const path = `/proc/${this.pid}/status`;
+    if (this.#process.state === "exited" || !existsSync(path)) return 0;
+    return 1024 * Number(/^VmHWM:\s+(\d+) kB/m.exec(readFileSync(path, "utf8"))?.[1] ?? 0);
+  }
+
   /** What the meter has recorded of the node, or of the commands on its home. */
   usage(of: "node" | "commands" = "node"): readonly Usage[] {
     const path = `${this.home}.${of}`;

@@ -55,7 +55,7 @@ export class Phases {
       waitMs: Math.round(sorted.at(-1) ?? 0),
       waitMs99: Math.round(sorted[Math.floor(0.99 * sorted.length)] ?? 0),
       turnMs: turns.reduce((max, { turnMs }) => Math.max(max, turnMs), 0),
-      peakBytes: peakOf("node"),
+      peakBytes: Math.max(peakOf("node"), ...this.#members.map(({ peakBytes }) => peakBytes)),
       commandPeakBytes: peakOf("commands"),
     };
     this.done.push(figures);

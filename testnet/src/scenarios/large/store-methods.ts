@@ -6,6 +6,7 @@ import { bulkMethods, dataMethods } from "@pyralog/wallet-cli/client";
 export const storeMethods = {
   put: rooted(dataMethods.put),
   range: rooted(dataMethods.range),
+  txn: rooted(dataMethods.txn),
   status: rooted(dataMethods.status),
   ingest: rooted(bulkMethods.ingest),
   compact: {
