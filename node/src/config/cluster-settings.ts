@@ -98,7 +98,7 @@ function sizes(read: ReadSetting): Pick<ClusterConfig, "quotaBytes" | "cacheByte
       place,
       count("cache_bytes", {
         initial: 64 * 1024 * 1024,
-        about: "Memory in bytes for the key index and values; the rest is read from the disk.",
+        about: "Memory in bytes for the key index and values; at most a third of the memory.",
         min: 4096,
       }),
     ),

@@ -10,6 +10,7 @@ import type { LinkControl, LogOptions } from "#io";
 import type { Discovered, NodeAddress, ObservedWire } from "#ports";
 import type { FederationOrder } from "../federation/federation-order.ts";
 import type { ClusterReader } from "../storage/cluster-reader.ts";
+import { checkCache } from "./check-cache.ts";
 import type { ClusterDescription, ClusterSource } from "./describe-cluster.ts";
 import {
   errorFromPortable,
@@ -43,6 +44,7 @@ interface Parts {
 
 /** Resolves once clients can connect. @throws PortError, or the thread's start-up error */
 export function startCluster(parts: Parts): Promise<RunningCluster> {
+  if (parts.setup.etcd === undefined) checkCache(parts.setup.config.cluster.cacheBytes);
   const entry =
     parts.setup.etcd === undefined
       ? (parts.entry ?? new URL("./thread.ts", import.meta.url))
