@@ -141,6 +141,13 @@ groups:
           summary: "{{ $labels.instance }} knows no Raft leader."
           description: "Writes fail until a majority of the members runs."
           runbook_url: docs/guides/operators/alerts.md#pyralogclusternoleader
+      - alert: PyralogDataDamaged
+        expr: pyralog_cluster_damaged == 1
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} has a damaged table."
+          description: "Replace the member's data; its log names the file."
+          runbook_url: docs/guides/operators/cluster.md#repair-damaged-data
       - alert: PyralogQuotaNearlyFull
         expr: etcd_mvcc_db_total_size_in_use_in_bytes / etcd_server_quota_backend_bytes > 0.8
         for: 10m

@@ -101,6 +101,7 @@ export class MemberAgent {
       isServing: refusal === undefined && isRecent,
       isLeader: leader === memberId,
       isOpen: this.#isOpen,
+      isDamaged: member.damage.isFound,
     };
   }
 

@@ -88,6 +88,7 @@ export function unreadyReason(situation: Situation): string | undefined {
   if (view === undefined) return "the node is starting";
   if (view.isJoining) return "it waits for the leader to add it and send the data";
   if (view.isLost) return `it has lost data. If no majority is left, ${restoreAdvice}`;
+  if (view.isDamaged) return "its data is damaged; its log has the remedy";
   const own = view.members.find(({ node }) => node === self.node);
   if (own === undefined) return "it is no member any more";
   if (own.isLearner) return "it is catching up as a learner";

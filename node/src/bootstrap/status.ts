@@ -38,6 +38,8 @@ const viewWire = message("pyralog.cluster.v1.BootstrapView", {
   isLeader: bool(8),
   /** Its data port is open. */
   isOpen: bool(9),
+  /** A read has met a damaged table. */
+  isDamaged: bool(10),
 });
 export type View = MessageValue<typeof viewWire>;
 

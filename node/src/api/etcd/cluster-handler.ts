@@ -4,7 +4,7 @@
  */
 import type { Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { checkRequestBytes, ClusterError, type Outcome } from "#cluster/mvcc";
+import { alarmType, checkRequestBytes, ClusterError, type Outcome } from "#cluster/mvcc";
 import { nobody, type Identity } from "#cluster/auth";
 import type { ClusterBackend } from "#cluster/machine";
 import type { Replicator, ShardLeases } from "#federation/replication";
@@ -150,6 +150,13 @@ export class ClusterHandler {
 
   readBarrier(read?: Parameters<ClusterBackend["readBarrier"]>[0]): Promise<void> {
     return inTime(this.backend.readBarrier(read));
+  }
+
+  /** The cluster's alarms, and this member's own if its table is damaged. */
+  alarms(): readonly etcd.AlarmMember[] {
+    const raised = this.backend.machine.alarms.raised();
+    if (this.backend.damage?.isFound !== true) return raised;
+    return [...raised, { memberId: this.backend.header().memberId, alarm: alarmType.corrupt }];
   }
 
   /** A response header, with the current revision unless another is given. */

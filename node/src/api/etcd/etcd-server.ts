@@ -75,7 +75,7 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
     }),
     authentication: authenticationOf(handler),
     messageBytesMax: limits.messageBytesMax,
-    statusOf: (error) => statusOf(error, options.log),
+    statusOf,
   });
 }
 
@@ -87,16 +87,11 @@ export function createSqlQueries(
   return new SqlQueries(new ClusterHandler({ backend, replicator, nowSecond }), sql);
 }
 
-const damageRemedy =
-  "stop the node. If other members run, run `pyralogd cluster reset` and add this one again; " +
-  "otherwise `pyralogd restore` a backup with --replace";
-
 /** A start does not verify the table, so a read may be the first to meet damage. */
-function statusOf(error: unknown, log: Log): Status | undefined {
+function statusOf(error: unknown): Status | undefined {
   if (error instanceof ClusterError) return error;
   const isDamage = error instanceof PortError && error.code === "TABLE_CORRUPT";
   if (!isDamage) return statusOfLinkError(error);
-  log.write("error", "the member's data is damaged", { ...error.facts, remedy: damageRemedy });
   const message = "etcdserver: the member's data is damaged; its log has the remedy";
   return { status: statusCode.dataLoss, message };
 }

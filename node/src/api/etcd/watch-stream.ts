@@ -3,6 +3,7 @@
  * and its next events are read once the client has taken the last ones.
  */
 import { once } from "node:events";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { textWithStatus } from "@pyralog/grpc";
@@ -38,6 +39,8 @@ export class WatchStream {
   /** Watches that may have events to send. */
   readonly #ready = new Set<Watch>();
   readonly #controls: etcd.WatchResponse[] = [];
+  /** Goes first, so that one watch at a time holds part of a long revision. */
+  #paused: Watch | undefined;
   #nextId = 0n;
   #isProgressAsked = false;
   /** In a unified cluster: the revision that answers a progress request once all have passed it. */
@@ -93,7 +96,7 @@ export class WatchStream {
         await this.#call.send(control);
         continue;
       }
-      const [watch] = this.#ready;
+      const [watch] = this.#paused === undefined ? this.#ready : [this.#paused];
       if (watch !== undefined) {
         await this.#sendNext(watch);
         continue;
@@ -232,12 +235,14 @@ export class WatchStream {
     watch.watcher.cancel();
     this.#handler.watchQuota.give(watch.request);
     this.#ready.delete(watch);
+    if (this.#paused === watch) this.#paused = undefined;
     return this.#watches.delete(id);
   }
 
   /** Sends one batch for one watch, which then goes to the back of the queue. */
   async #sendNext(watch: Watch): Promise<void> {
     this.#ready.delete(watch);
+    this.#paused = undefined;
     this.#merge(watch);
     const cancelReason = this.#endOf(watch)?.message;
     if (cancelReason !== undefined) {
@@ -247,25 +252,30 @@ export class WatchStream {
     }
     const batch = watch.watcher.take(limits.watchBatchBytes);
     if (batch === undefined) return;
-    if (batch.kind === "compacted") {
-      this.#remove(watch.id);
-      const compactRevision = BigInt(batch.compactRevision);
-      // The header has no revision: the client resumes from the compact revision.
-      const ended = { watchId: watch.id, canceled: true, compactRevision };
-      await this.#call.send(this.#response(ended, 0));
-      return;
-    }
+    if (batch.kind === "compacted") return await this.#sendCompacted(watch, batch);
     this.#ready.add(watch);
     watch.isQuiet = false;
     const { events, revision } = batch;
+    if (batch.isPaused === true) this.#paused = watch;
     // Clients would treat a response without events as a progress notification.
-    if (events.length === 0) return;
+    if (events.length === 0) return await nextTurn();
     watch.sent = Number(events.at(-1)?.kv?.modRevision ?? 0n);
     const response = this.#response({ watchId: watch.id, events }, revision);
     const isWhole = !watch.request.fragment;
     for (const part of isWhole ? [response] : fragmentsOf(response, limits.messageBytesMax)) {
       await this.#call.send(part);
     }
+  }
+
+  async #sendCompacted(
+    { id: watchId }: Watch,
+    batch: { readonly compactRevision: number; readonly reason?: string },
+  ): Promise<void> {
+    this.#remove(watchId);
+    const [compactRevision, cancelReason] = [BigInt(batch.compactRevision), batch.reason ?? ""];
+    const ended = { watchId, canceled: true, compactRevision, cancelReason };
+    // The header has no revision: the client resumes from the compact revision.
+    await this.#call.send(this.#response(ended, 0));
   }
 
   /** The client may have read its revision on any shard, through any node. */

@@ -37,6 +37,8 @@ import { firstGroup, PeerTraffic } from "./peer-traffic.ts";
 import { OwnPresence, type Presence } from "./membership/presence.ts";
 import type { Answer } from "./proposals.ts";
 import { PeerRequests, type Asked } from "./peer-requests.ts";
+import { DamageWatch } from "./upkeep/damage-watch.ts";
+import { hasMoreKeys, untilRevoked } from "./upkeep/long-revocation.ts";
 import { Pacing } from "./upkeep/pacing.ts";
 import { Reclaimer } from "./upkeep/reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
@@ -70,6 +72,7 @@ export class ClusterMember implements ClusterBackend {
   readonly levels: MemberLevels;
   readonly standing: Standing;
   readonly pacing: Pacing;
+  readonly damage: DamageWatch;
   readonly #options: MemberOptions;
   readonly #traffic: PeerTraffic;
   readonly #state: SavedState;
@@ -94,6 +97,7 @@ export class ClusterMember implements ClusterBackend {
     this.#options = options;
     this.#state = state;
     this.#raftLog = raftLog;
+    this.damage = new DamageWatch(options.log, table);
     this.#questions = new PeerRequests(clock);
     this.#links = new Links({
       wire,
@@ -230,8 +234,9 @@ export class ClusterMember implements ClusterBackend {
       this.#state.partitions.isWhole
         ? this.#group.propose(request)
         : this.#proposeToPartition(request);
-    const answer = await propose();
-    return isHeld(answer) ? this.#held.again(request, propose) : answer;
+    const first = await propose();
+    const answer = isHeld(first) ? await this.#held.again(request, propose) : first;
+    return hasMoreKeys(answer) ? untilRevoked(this, request.leaseRevoke?.id ?? 0n) : answer;
   }
 
   /** Enables cross-cluster transactions. */
@@ -364,6 +369,7 @@ export class ClusterMember implements ClusterBackend {
     this.#space.tick();
     this.#held.tick();
     this.pacing.tick();
+    this.damage.tick(this.#group);
     this.#follower?.tick();
   }
 

@@ -43,6 +43,8 @@ export interface ClusterBackend {
   snapshot(): AsyncIterable<Uint8Array>;
   /** The same as table entries in key order, for a snapshot of all shards. */
   savedEntries?(): AsyncIterable<readonly [Uint8Array, Uint8Array], void>;
+  /** Whether a read has met a damaged table here: a corruption alarm of this member alone. */
+  readonly damage?: { readonly isFound: boolean; disarm(): void };
   /** Holds a bulk batch of so many puts back until it would not delay other clients for long. */
   readonly pacing?: { admit<Value>(puts: number, propose: () => Promise<Value>): Promise<Value> };
   /** Absent if the cluster cannot be partitioned. */

@@ -92,6 +92,11 @@ const refusals = {
     resourceExhausted,
     "response exceeds 1 GiB: read with a limit; what the request wrote has taken effect",
   ),
+  SORT_TOO_LARGE: refusal(
+    resourceExhausted,
+    "too much to sort (500000 keys, or 128 MiB of values): read with a lower limit or sort by " +
+      "key; what the request wrote has taken effect",
+  ),
   STATE_REPLACED: refusal(unavailable, "member installed a snapshot before it could answer"),
   NAME_TOO_LONG: refusal(
     invalidArgument,

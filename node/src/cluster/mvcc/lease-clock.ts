@@ -158,9 +158,10 @@ function termOf(leading: Leading, { lease, nowMs }: Timed): Term {
   });
 }
 
-function begin(leading: Leading, { lease: { id, ttl, remainingTtl }, nowMs }: Timed): Term {
+function begin(leading: Leading, { lease, nowMs }: Timed): Term {
+  const { id, ttl, remainingTtl, isRevoked = false } = lease;
   end(leading, id);
-  const endMs = nowMs + (remainingTtl > 0 ? remainingTtl : ttl) * 1000;
+  const endMs = isRevoked ? 0 : nowMs + (remainingTtl > 0 ? remainingTtl : ttl) * 1000;
   const term = { id, endMs, checkpointMs: nextCheckpointMs(endMs, nowMs), isCheckpointed: false };
   leading.terms.set(id, term);
   leading.ends.add(term, endMs);

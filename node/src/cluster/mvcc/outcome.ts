@@ -28,7 +28,12 @@ export type Answer =
   | DeferredAnswer<"txn", etcd.TxnResponse>
   | { readonly kind: "compaction"; readonly response: etcd.CompactionResponse }
   | { readonly kind: "leaseGrant"; readonly response: etcd.LeaseGrantResponse }
-  | { readonly kind: "leaseRevoke"; readonly response: etcd.LeaseRevokeResponse }
+  | {
+      readonly kind: "leaseRevoke";
+      readonly response: etcd.LeaseRevokeResponse;
+      /** The lease has more keys, which later entries delete. */
+      readonly hasMore?: boolean;
+    }
   | { readonly kind: "leaseCheckpoint" }
   | { readonly kind: "alarm"; readonly response: etcd.AlarmResponse }
   | { readonly kind: "auth"; readonly response: AuthResponse }

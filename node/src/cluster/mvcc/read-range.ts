@@ -15,6 +15,16 @@ export interface RangeRead {
   readonly before: Place;
 }
 
+/** Past these a sorted read throws ClusterError `SORT_TOO_LARGE`. */
+interface SortLimits {
+  readonly sortedKeysMax: number;
+  readonly sortedValueBytesMax: number;
+}
+
+interface LimitedRead extends RangeRead {
+  readonly sortLimits?: SortLimits;
+}
+
 export interface CountedRead extends RangeRead {
   /** Precomputed for a read of the current state; otherwise the read sees a complete revision. */
   readonly count: number | undefined;
@@ -26,6 +36,7 @@ export type Selection = Generator<readonly Row[], boolean>;
 /** A sorted read with a limit trims its candidates whenever it has this many extra. */
 const surplusMax = 256;
 const rankBytes = 6;
+const unlimited: SortLimits = { sortedKeysMax: Infinity, sortedValueBytesMax: Infinity };
 
 /** Checks that the revision is readable; zero or less means the current one. */
 export function checkRevision(
@@ -91,7 +102,7 @@ export function withoutValue(record: etcd.KeyValue): etcd.KeyValue {
 }
 
 /** @yields a batch of versions after each step of work; it may be empty */
-export function* select(versions: Versions, read: RangeRead): Selection {
+export function* select(versions: Versions, read: LimitedRead): Selection {
   const { request } = read;
   if (request.countOnly) return false;
   const limit = request.limit > 0n ? Number(request.limit) : Number.POSITIVE_INFINITY;
@@ -118,7 +129,7 @@ function* inBatches(work: Work<readonly Row[]>): Generator<readonly Row[], undef
 }
 
 interface Search {
-  readonly read: RangeRead;
+  readonly read: LimitedRead;
   readonly max: number;
 }
 
@@ -142,17 +153,28 @@ function* inRankOrder(versions: Versions, { read, max }: Search): Work<readonly 
       : one.number - other.number);
   // As in etcd, a request with neither order nor filter is cut to its limit before it is sorted.
   const isCutFirst = request.sortOrder === etcd.sortOrder.none && !isFiltered(request);
-  let ranked: Ranked[] = [];
+  const { sortedKeysMax, sortedValueBytesMax } = read.sortLimits ?? unlimited;
+  const trimmedAt = Math.min(2 * max, 1.25 * sortedKeysMax) + surplusMax;
+  let [ranked, valueBytes]: [Ranked[], number] = [[], 0];
   for (const batch of matches(versions, { read, isReversed: false })) {
-    for (const row of batch) ranked.push(rankOf(versions, { row, request }));
+    const added = batch.map((row) => rankOf(versions, { row, request }));
+    ranked.push(...added);
+    valueBytes += valueBytesOf(added);
+    if (Math.min(ranked.length, max - 1) > sortedKeysMax) throw new ClusterError("SORT_TOO_LARGE");
     if (isCutFirst && ranked.length >= max) break;
-    if (ranked.length >= 2 * max + surplusMax) {
+    if (ranked.length >= trimmedAt || valueBytes > 1.25 * sortedValueBytesMax) {
       ranked = (yield* sortInSteps(ranked, compare)).slice(0, max);
+      valueBytes = valueBytesOf(ranked);
+      if (valueBytes > sortedValueBytesMax) throw new ClusterError("SORT_TOO_LARGE");
     }
     yield;
   }
   const sorted = yield* sortInSteps(isCutFirst ? ranked.slice(0, max) : ranked, compare);
   return sorted.slice(0, max).map(({ row }) => row);
+}
+
+function valueBytesOf(ranked: readonly Ranked[]): number {
+  return ranked.reduce((sum, { value }) => sum + value.length, 0);
 }
 
 function rankOf(

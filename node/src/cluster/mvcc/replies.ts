@@ -143,7 +143,7 @@ export class ReplyEncoder {
    * @yields between batches of keys
    */
   *#records(read: RangeRead, field: number): Work<boolean> {
-    const selection = select(this.#versions, read);
+    const selection = select(this.#versions, { ...read, sortLimits: requestLimits });
     let step = selection.next();
     for (let isFirst = true; step.done !== true; step = selection.next(), isFirst = false) {
       if (!isFirst) yield;

@@ -4,24 +4,17 @@ import { etcd } from "@pyralog/chain/codec";
 import type { Version } from "./key-history.ts";
 import { isInside, isSingle, keyRange, type KeyRange } from "./key-range.ts";
 import { RangeIndex } from "./range-index.ts";
+import { versionsPerTakeMax, WatchReading, type WatchBatch } from "./store/watch-reading.ts";
 import { gapEnd } from "./table-state.ts";
 import type { Versions } from "./versions.ts";
 
-export type WatchBatch =
-  | {
-      readonly kind: "events";
-      /** Empty if a long stretch of history had no match; the caller should take again. */
-      readonly events: readonly etcd.Event[];
-      /** All events up to this revision are delivered. */
-      readonly revision: number;
-    }
-  /** Undelivered history before this revision was compacted. */
-  | { readonly kind: "compacted"; readonly compactRevision: number };
+export type { WatchBatch };
 
 export interface Watcher {
   /**
-   * Returns the events of as many whole revisions as fit, at least one. Returns undefined when all
-   * are delivered; `wake` signals when to call again. `subs` gets each event's `sub`.
+   * Returns the events of as many whole revisions as fit, at least one unless it pauses. Returns
+   * undefined when all are delivered; `wake` signals when to call again. `subs` gets each event's
+   * place in its revision.
    */
   take(bytesMax: number, subs?: number[]): WatchBatch | undefined;
   /** The revision up to which all events are delivered. */
@@ -37,6 +30,8 @@ interface Watch {
   position: number;
   /** The watch is up to date: any matching change would have woken it. */
   isIdle: boolean;
+  /** A `take` that ended within a long revision. */
+  paused?: { readonly reading: WatchReading; readonly purgedRevision: number } | undefined;
 }
 
 interface Asked {
@@ -45,9 +40,9 @@ interface Asked {
 }
 
 const firstKey = new Uint8Array(1);
-/** Versions of any key that one `take` examines: a few milliseconds of work. */
-const versionsPerTakeMax = 20_000;
 const missesPerTakeMax = 128;
+/** Within a revision. */
+const missesPerPauseMax = 512;
 /** A revision with more versions is matched with the watches in steps of this many. */
 const versionsPerStep = 4096;
 
@@ -156,6 +151,7 @@ export class Watches {
     for (const watch of this.#watches) {
       if (watch.isIdle) watch.position = Math.max(watch.position, this.#settled(watch) + 1);
       watch.isIdle = false;
+      watch.paused = undefined;
     }
     this.#versions = versions;
     const woken = [...this.#watches];
@@ -178,6 +174,7 @@ export class Watches {
     if (settled < revision) this.#held.add(watch);
     if (watch.position > settled) return undefined;
     const batch = this.#read(watch, { ...asked, settled });
+    if (batch.kind === "compacted") return batch;
     watch.position = batch.revision + 1;
     watch.isIdle = batch.events.length === 0 && batch.revision === revision;
     return watch.isIdle ? undefined : batch;
@@ -187,28 +184,41 @@ export class Watches {
   #read(
     watch: Watch,
     { bytesMax, subs, settled }: Asked & { readonly settled: number },
-  ): WatchBatch & { readonly kind: "events" } {
-    const events: etcd.Event[] = [];
-    let bytes = 0;
-    let seen = 0;
-    let last = 0;
-    const { cache } = this.#versions;
-    const missesMax = cache.misses + missesPerTakeMax;
-    for (const version of this.#changesSince(watch)) {
+  ): WatchBatch {
+    const { cache, purgedRevision, revision } = this.#versions;
+    const reading = this.#resumed(watch);
+    const start = { seen: reading.seen, misses: cache.misses };
+    for (let step = reading.changes.next(); step.done !== true; step = reading.changes.next()) {
+      const version = step.value;
       // A long deletion may still be writing the next revision.
       if (version.main > settled) break;
-      const isFull = bytes >= bytesMax || seen >= versionsPerTakeMax || cache.misses >= missesMax;
-      if (isFull && seen > 0 && version.main > last) {
-        return { kind: "events", events, revision: version.main - 1 };
+      const misses = cache.misses - start.misses;
+      const isFull = reading.isFull(bytesMax) || misses >= missesPerTakeMax;
+      if (isFull && reading.endsBefore(version)) return reading.batchUntil(version.main - 1, subs);
+      reading.pass(
+        version,
+        this.#isMatch(watch, version) ? this.#eventOf(watch, version) : undefined,
+      );
+      if (reading.isTooLarge) return reading.refusal(subs);
+      if (reading.seen - start.seen > versionsPerTakeMax || misses >= missesPerPauseMax) {
+        reading.wasPaused = true;
+        // A purge in progress may remove what the iterator holds.
+        watch.paused = { reading, purgedRevision: purgedRevision > revision ? -1 : purgedRevision };
+        return { kind: "events", events: [], revision: watch.position - 1, isPaused: true };
       }
-      last = version.main;
-      seen++;
-      if (!isInside(watch.range, version.history.key) || isFiltered(watch, version)) continue;
-      events.push(this.#eventOf(watch, version));
-      subs?.push(version.sub);
-      bytes += version.bytes;
     }
-    return { kind: "events", events, revision: settled };
+    return reading.batchUntil(settled, subs);
+  }
+
+  #resumed(watch: Watch): WatchReading {
+    const { paused } = watch;
+    watch.paused = undefined;
+    if (paused?.purgedRevision === this.#versions.purgedRevision) return paused.reading;
+    return new WatchReading(this.#changesSince(watch)[Symbol.iterator]());
+  }
+
+  #isMatch(watch: Watch, version: Version): boolean {
+    return isInside(watch.range, version.history.key) && !isFiltered(watch, version);
   }
 
   /** The changes of the watched key, or of all keys for a range watch. */

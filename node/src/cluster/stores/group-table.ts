@@ -24,6 +24,8 @@ const deletionsPerBatch = 1_000;
 export class GroupTable {
   readonly #table: Table;
   #prefix: Uint8Array;
+  /** Sees each error of a read, before it is thrown. */
+  readFailed: ((error: unknown) => void) | undefined;
 
   static async open(table: Table): Promise<GroupTable> {
     const present = await table.get(presentKey);
@@ -40,23 +42,38 @@ export class GroupTable {
   /** Keeps reading the currently active generation, even after it is replaced. */
   reader(): Required<Pick<Table, "getSync" | "borrowSync" | "scanSync">> {
     const [table, prefix] = [this.#table, this.#prefix];
-    const getSync = (key: Uint8Array): Uint8Array | undefined =>
-      table.getSync(concatBytes([prefix, key]));
-    const scanSync = ({ from, to, ...rest }: KeyRange): readonly TableEntry[] => {
+    const getSync = this.#observed((key: Uint8Array) => table.getSync(concatBytes([prefix, key])));
+    const scanSync = this.#observed(({ from, to, ...rest }: KeyRange): readonly TableEntry[] => {
       const range = rangeOf(prefix, { from, to: defined(to, "the range has an end") });
       const entries = defined(table.scanSync?.({ ...rest, ...range }), "the engine scans at once");
       return entries.map(([key, value]) => [key.subarray(generationBytes), value]);
-    };
+    });
     if (table.borrowSync === undefined) return { getSync, scanSync, borrowSync: getSync };
-    const borrowSync = (key: Uint8Array): Uint8Array | undefined =>
+    const borrow = (key: Uint8Array): Uint8Array | undefined =>
       table.borrowSync?.(concatBytes([prefix, key]));
-    return { getSync, scanSync, borrowSync };
+    return { getSync, scanSync, borrowSync: this.#observed(borrow) };
+  }
+
+  #observed<Asked, Found>(read: (asked: Asked) => Found): (asked: Asked) => Found {
+    return (asked) => {
+      try {
+        return read(asked);
+      } catch (error) {
+        this.readFailed?.(error);
+        throw error;
+      }
+    };
   }
 
   /** @yields the entries of the range, or all, in byte order, as of the first iteration */
   async *entries(range?: Range): AsyncGenerator<TableEntry> {
-    for await (const [key, value] of this.#table.scan(rangeOf(this.#prefix, range))) {
-      yield [key.subarray(generationBytes), value];
+    try {
+      for await (const [key, value] of this.#table.scan(rangeOf(this.#prefix, range))) {
+        yield [key.subarray(generationBytes), value];
+      }
+    } catch (error) {
+      this.readFailed?.(error);
+      throw error;
     }
   }
 

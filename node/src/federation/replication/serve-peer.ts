@@ -234,6 +234,11 @@ async function pollWatch(
       served();
       batch = watcher.take(watchBatchBytes);
     }
+    while (batch?.kind === "events" && batch.isPaused === true) {
+      await parts.given.timers.pause();
+      served();
+      batch = watcher.take(watchBatchBytes);
+    }
     return watchResponse(batch ?? { revision: watcher.progress() });
   } finally {
     watcher.cancel();

@@ -68,8 +68,8 @@ function probeOf(checks: readonly (readonly [string, Check])[]): Probe {
   };
 }
 
-function alarmNames({ backend }: ClusterHandler): readonly string[] {
-  const alarms = backend.machine.alarms.raised();
+function alarmNames(handler: ClusterHandler): readonly string[] {
+  const alarms = handler.alarms();
   return alarms.map(({ alarm }) => (alarm === alarmType.noSpace ? "NOSPACE" : "CORRUPT"));
 }
 

@@ -24,7 +24,8 @@ export function maintenanceMethods(handler: ClusterHandler): Methods {
         else handler.assertAdministrator(caller);
         const outcome = await handler.propose({ alarm }, caller);
         assert(outcome.kind === "alarm", "an alarm is answered as one");
-        return { ...outcome.response, header: handler.header(outcome.revision) };
+        const alarms = [...outcome.response.alarms, ...answerDamage(handler, alarm)];
+        return { alarms, header: handler.header(outcome.revision) };
       },
     ),
     "/etcdserverpb.Maintenance/Status": unary(
@@ -61,6 +62,20 @@ export function maintenanceMethods(handler: ClusterHandler): Methods {
   };
 }
 
+/** Lists or disarms the alarm that this member has on its own. */
+function answerDamage(
+  { backend }: ClusterHandler,
+  { action, memberId, alarm }: etcd.AlarmRequest,
+): readonly etcd.AlarmMember[] {
+  if (backend.damage?.isFound !== true) return [];
+  const own = { memberId: backend.header().memberId, alarm: alarmType.corrupt };
+  if (action === etcd.alarmAction.get) return alarm === alarmType.noSpace ? [] : [own];
+  const isOwn = memberId === own.memberId && alarm === own.alarm;
+  if (action !== etcd.alarmAction.deactivate || !isOwn) return [];
+  backend.damage.disarm();
+  return [own];
+}
+
 function hashMethods(handler: ClusterHandler): Methods {
   return {
     "/etcdserverpb.Maintenance/Hash": unary(
@@ -92,7 +107,7 @@ function statusOf(handler: ClusterHandler): etcd.StatusResponse {
   const { machine } = handler.backend;
   const status = handler.backend.status();
   const header = handler.header();
-  const alarms = machine.alarms.raised().map(({ memberId, alarm }) => {
+  const alarms = handler.alarms().map(({ memberId, alarm }) => {
     const name = alarm === alarmType.noSpace ? "NOSPACE" : "CORRUPT";
     return `memberID:${String(memberId)} alarm:${name} `;
   });
