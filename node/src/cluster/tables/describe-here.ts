@@ -47,7 +47,7 @@ function gapOf(replica: Replica, table: string): string | undefined {
   const prefix = describePrefix(replica);
   const { counter, set } = etcd.replicaType;
   if (isActiveActive(replica) && (replica.type === counter || replica.type === set)) {
-    return `${prefix} holds counters or sets, which are no JSON objects: ${table} refuses every write`;
+    return `${prefix} holds counters or sets, not JSON objects: ${table} refuses every write`;
   }
   if (isActiveActive(replica)) {
     return (

@@ -136,5 +136,6 @@ function textFromTable({ name, prefix, columns, isStrict, indexes }: etcd.Table)
     return [column.name, type, index === undefined ? "" : stateText(index)];
   });
   const rule = isStrict ? "writes that do not fit are refused" : "fields that do not fit are NULL";
-  return `${name}: the records under ${shown(prefix)}; ${rule}\n${tableFromRows(["column", "type", "index"], rows)}`;
+  const head = `${name}: the records under ${shown(prefix)}; ${rule}`;
+  return `${head}\n${tableFromRows(["column", "type", "index"], rows)}`;
 }
