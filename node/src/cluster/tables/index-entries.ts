@@ -75,6 +75,6 @@ export function partsOf(
   [name, value]: Entry,
 ): { readonly sortKey: string; readonly key: string; readonly stamp: string } {
   const end = name.indexOf("\0", head.length);
-  const key = value.slice(stampLength) || name.slice(end + 1);
+  const key = value.length > stampLength ? value.slice(stampLength) : name.slice(end + 1);
   return { sortKey: name.slice(head.length, end), key, stamp: value.slice(0, stampLength) };
 }

@@ -32,14 +32,16 @@ export function keysByIndex(machine, { column = "n", lower, upper, revision = ma
   const { prefix, columns } = machine.tables.get("t");
   const { type } = columns.find(({ name }) => name === column);
   const boundOf = (bound) =>
-    bound && { ...bound, sortKey: sortKeyFromLiteral(parseColumnType(type), bound.value).value };
+    bound === undefined
+      ? undefined
+      : { ...bound, sortKey: sortKeyFromLiteral(parseColumnType(type), bound.value).value };
   const bounds = boundsOf({ lower: boundOf(lower), upper: boundOf(upper) });
   const keys = [];
   for (let { from } = bounds; ;) {
     const range = { key: prefix, rangeEnd: Uint8Array.of(0) };
     const read = { ...bounds, ...range, from, prefix, column, type, revision };
     const { isUsable, records, next } = machine.tables.indexes.read(read);
-    if (!isUsable) return undefined;
+    if (isUsable === false) return undefined;
     for (const { key, modRevision } of etcd.rangeResponseWire.decode(records).kvs) {
       assert.ok(modRevision <= revision);
       keys.push(textFromBytes(key));

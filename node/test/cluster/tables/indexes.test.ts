@@ -41,7 +41,7 @@ function build(cluster, batchesMax = Infinity) {
   }
 }
 
-function clean({ machine }) {
+function clean({ machine }: Cluster) {
   while (machine.clean(50));
 }
 
@@ -59,6 +59,7 @@ function putMany(cluster, { client, keys, valueOf }) {
   cluster.do("bulkBatch", { bulkBatch: { client: BigInt(client), sequence: 1n, puts } });
 }
 
+const byName = (one, other) => (one < other ? -1 : 1);
 const numbered = (count) => Array.from({ length: count }, (_, at) => `/p/${at}`);
 /** Longer than an index keeps. */
 const long = "x".repeat(300);
@@ -68,11 +69,11 @@ class Run {
   cluster = aCluster();
   type = "integer";
   compared = 0;
-  #clients = 0;
+  readonly prng: ReturnType<typeof createPrng>;
 
   constructor(seed) {
     this.prng = createPrng(seed);
-    putMany(this.cluster, { client: ++this.#clients, keys: numbered(600), valueOf: this.aRecord });
+    putMany(this.cluster, { client: 1, keys: numbered(600), valueOf: this.aRecord });
     this.define(["n"]);
   }
 
@@ -136,7 +137,7 @@ class Run {
 
   /** The column's value, by other means than the index's. */
   valueOf({ value }) {
-    const { n } = JSON.parse(textFromBytes(value) || "{}");
+    const { n } = JSON.parse(value.length === 0 ? "{}" : textFromBytes(value));
     if (this.type === "text") return typeof n === "string" ? n : undefined;
     return n !== null && Number.isInteger(Number(n)) ? Number(n) : undefined;
   }
@@ -150,7 +151,7 @@ class Run {
     const [lower, upper, revision] = [aBound(low), aBound(high), this.aRevision()];
     const found = keysByIndex(cluster.machine, { lower, upper, revision });
     if (found === undefined) return;
-    const isWithin = (value) =>
+    const isWithin = (value): boolean =>
       (lower === undefined || value > low || (lower.isInclusive && value === low)) &&
       (upper === undefined || value < high || (upper.isInclusive && value === high));
     const { kvs } = cluster.machine.range(
@@ -160,9 +161,12 @@ class Run {
     const expected = [...values].filter(([, value]) => value !== undefined && isWithin(value));
     // Only a text that is longer than the index keeps may be found in vain.
     const exact = found.filter(
-      (key) => !`${values.get(key)}`.startsWith(long) || isWithin(values.get(key)),
+      (key) => !String(values.get(key)).startsWith(long) || isWithin(values.get(key)),
     );
-    assert.deepEqual(exact.toSorted(), expected.map(([key]) => key).toSorted());
+    assert.deepEqual(
+      exact.toSorted(byName),
+      expected.map(([key]) => key),
+    );
     this.compared++;
   }
 }

@@ -26,7 +26,7 @@ async function restore(cluster, { name, pieces }) {
 describe("an index in a cluster", () => {
   it("is built on by a new leader and after a restore, and reaches a member by a snapshot", async () => {
     const cluster = new ACluster({ size: 3 });
-    const until = async (isMet) => {
+    const until = async (isMet: () => boolean) => {
       while (!isMet()) await cluster.sleep(1);
     };
     await cluster.world.finish(async () => {

@@ -17,16 +17,18 @@ const callerAt = ({ user }) => ({
 });
 
 async function call(site, [name, fields]) {
-  const { wires, answer } = tableMethods(site.handler)[tableService + name];
+  const method = tableMethods(site.handler)[tableService + name];
+  const { wires } = method;
   const request = wires.request.encode({ ...wires.request.empty(), ...fields });
-  return wires.response.decode(await answer(request, callerAt(site)));
+  return wires.response.decode(await method.answer(request, callerAt(site)));
 }
 
 /** Does the work of each site's leader. */
 async function build(sites) {
   for (const { backend } of sites) {
     const next = () => backend.machine.tables.indexes.nextBatch();
-    for (let batch = next(); batch; batch = next()) await backend.propose(aCommand({ batch }));
+    for (let batch = next(); batch !== undefined; batch = next())
+      await backend.propose(aCommand({ batch }));
   }
 }
 
@@ -171,7 +173,7 @@ describe("a table on a replicated prefix", () => {
     ["set", (site) => site.changeSet({ key: keyOf("a"), add: ["x"] })],
   ]) {
     it(
-      `refuses a ${type}, and says so`,
+      `refuses a ${String(type)}, and says so`,
       federated(async ({ c0, share }) => {
         await share([activeActive, activeActive], { type: etcd.replicaType[type] });
         assert.match((await call(c0, ["Create", strict])).notices.join(), /refuses every write/);

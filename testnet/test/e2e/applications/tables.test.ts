@@ -16,7 +16,7 @@ const columns =
   'customer text NOT NULL, total numeric(18, 2), "placed at" timestamp with time zone';
 const orders = { name: "orders", prefix: "/o/", columns, isStrict: true };
 const unchanged = { name: "orders", add: [], change: [], drop: [] };
-const comparisons = {
+const comparisons: Record<string, (one, other) => boolean> = {
   eq: (one, other) => one === other,
   ne: (one, other) => one !== other,
   lt: (one, other) => one < other,
@@ -80,7 +80,7 @@ They stay as they are, such fields read as NULL, and their next write must fit.
     assert.deepEqual((await json(["listTables"])).tables, [table]);
     assert.deepEqual(await json(["dropTable", { name: "orders" }]), { dropped: "orders" });
     assert.deepEqual(await data.tables.list(), []);
-    assert.ok(await data.get("/o/2"));
+    assert.match(await data.get("/o/2"), /bob/);
   });
 
   it("refuse bad requests with advice", async () => {

@@ -9,7 +9,7 @@ import { createProgress, recordsText } from "../data/progress.ts";
 import { recordJson, shown } from "../data/records.ts";
 import { needs } from "./request.ts";
 
-interface FindWords extends DataPlace {
+export interface FindWords extends DataPlace {
   readonly table: string;
   readonly conditions: readonly string[];
   readonly limit: string | undefined;

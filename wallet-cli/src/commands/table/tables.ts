@@ -18,13 +18,13 @@ import {
   type Named,
 } from "./request.ts";
 
-interface Creation extends Named {
+export interface Creation extends Named {
   readonly prefix: string;
   readonly columns: string;
   readonly isStrict: boolean;
 }
 
-interface Alteration extends Named {
+export interface Alteration extends Named {
   readonly add: readonly string[];
   readonly change: readonly string[];
   readonly drop: readonly string[];

@@ -39,7 +39,7 @@ export async function* findRecords(
     const header = handler.header(Number(snapshot.revisions[0]?.revision));
     const pick = pickerOf({ table, request, conditions });
     let page = { ...etcd.findResponseWire.empty(), header };
-    let [left, sentMs] = [request.limit || Infinity, performance.now()];
+    let [left, sentMs] = [request.limit > 0 ? request.limit : Infinity, performance.now()];
     for await (const { kvs, index } of candidatesOf(snapshot, { table, conditions })) {
       page = { header, index, examined: page.examined + kvs.length, ...pick(kvs, left) };
       left -= page.kvs.length;
