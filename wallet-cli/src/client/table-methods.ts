@@ -71,7 +71,7 @@ export async function awaitIndex(
     const isStuck = index.keysDone === done && response.notices.length > 0;
     [silent, done] = [isStuck ? silent + 1 : 0, index.keysDone];
     if (silent === silentPollsMax) {
-      throw refusal(`the index is created, but its build waits: ${response.notices.join("; ")}`);
+      throw refusal(`the index's build is waiting: ${response.notices.join("; ")}`);
     }
     await sleep(pauseMs);
     pauseMs = Math.min(2 * pauseMs, pollMsMax);

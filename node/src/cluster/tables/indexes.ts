@@ -176,7 +176,10 @@ export class Indexes implements VersionObserver {
 
   /** For the leader to propose. It names its end, since members hold different old versions. */
   nextBatch(): etcd.IndexBatch | undefined {
-    const index = [...this.#byName.values()].find(({ build }) => build.next !== undefined);
+    // A small index need not wait for a large one.
+    const [index] = [...this.#byName.values()]
+      .filter(({ build }) => build.next !== undefined)
+      .toSorted((one, other) => one.build.keysDone - other.build.keysDone);
     if (index === undefined) return undefined;
     const batch = { index: index.build.id, from: index.build.next, to: undefined, keys: 0 };
     let [count, size] = [0, 0];

@@ -23,7 +23,11 @@ export async function createIndex(
     const created = await node.call(tableMethods.createIndex, { table, column });
     const describe = (): Promise<etcd.TablesResponse> =>
       withRetries(connection, () => connection.node.call(tableMethods.list, { name: table }));
-    return waits ? awaitIndex(describe, { column, report }) : created;
+    if (!waits) return created;
+    return awaitIndex(describe, { column, report }).catch((error: unknown) => {
+      context.output.say("The index was created; `pyralog index list` shows its progress.");
+      throw error;
+    });
   };
   const response = await onNode(context, { place: words, needs: needs.change, work });
   const { notices } = response;
