@@ -6,7 +6,15 @@ import type { ChainVote } from "./commit/messages.ts";
 import type { Reservations } from "./reservations.ts";
 
 /** Names the part that a log entry, or a call between shards, is for. Stored in the log. */
-export type ShardTopic = "reads" | "commit" | "moves" | "leases" | "users" | "bulk" | "backup";
+export type ShardTopic =
+  | "reads"
+  | "commit"
+  | "moves"
+  | "leases"
+  | "users"
+  | "bulk"
+  | "crdt"
+  | "backup";
 
 /** The services that the state machine provides to the parts. */
 export interface ShardHost extends Host {

@@ -1,5 +1,5 @@
 /** One member's replication: routes its clients' requests, and runs the links to other clusters. */
-import { assert, ok, refused, type Result } from "@pyralog/chain/base";
+import { ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType, ClusterError, type Outcome } from "#cluster/mvcc";
 import {
@@ -22,6 +22,7 @@ import { RemoteWatcher } from "./remote-watcher.ts";
 import { servePeer } from "./serve-peer.ts";
 import { SnapshotStreams } from "./shards/backup/snapshot-streams.ts";
 import { wholeSnapshot } from "./shards/backup/whole-snapshot.ts";
+import { CrdtUpdates } from "./shards/crdt-updates.ts";
 import { Sharding } from "./shards/sharding.ts";
 import { SharedTables } from "./shared-tables.ts";
 import { subscribe } from "./subscriber.ts";
@@ -44,6 +45,7 @@ export class Replicator {
   readonly tables: SharedTables;
   readonly #parts: Parts;
   readonly #calls: Calls;
+  readonly #updates: CrdtUpdates;
   readonly #forwarder: Forwarder;
   readonly #snapshotStreams: SnapshotStreams;
   readonly #subscribed = new Set<Link>();
@@ -62,6 +64,7 @@ export class Replicator {
     this.admin = new Administration(parts, this.#calls);
     const sharding = new Sharding({ parts, calls: this.#calls, admin: this.admin });
     this.sharding = sharding;
+    this.#updates = new CrdtUpdates(sharding.links);
     const tables = new SharedTables({ parts, calls: this.#calls, sharding });
     this.tables = tables;
     this.#snapshotStreams = new SnapshotStreams(sharding.links);
@@ -146,13 +149,11 @@ export class Replicator {
   }
 
   /** Changes a counter or a set, as the user that the header names. @throws ClusterError */
-  async update(
+  update(
     change: Partial<Pick<Command, "increment" | "changeSet">>,
     header?: etcd.RequestHeader,
   ): Promise<{ readonly value: Uint8Array; readonly revision: number }> {
-    const outcome = await this.#parts.command(change, header);
-    assert(outcome.kind === "replica", "a command is answered as one");
-    return outcome;
+    return this.#updates.apply(change, header);
   }
 
   #writeToShards(request: Request): Promise<Outcome> {
