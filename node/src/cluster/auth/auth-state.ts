@@ -43,7 +43,7 @@ export class AuthState {
     this.#store.set(revisionName, bytesFromText(String(this.revision + 1n)));
   }
 
-  /** Changes when authentication is disabled, so that a shard that missed it ends its tokens too. */
+  /** Changes when authentication is disabled, so that a shard that missed it ends its tokens. */
   get epoch(): number {
     const stored = this.#store.get(epochName);
     return stored === undefined ? 0 : Number(textFromBytes(stored));

@@ -136,7 +136,7 @@ export class Lessor {
     this.#checkForKeys();
   }
 
-  /** Reports each lease that becomes or ceases to be `timed`, until the returned function is called. */
+  /** Reports each lease that ends, or whose `timed` changes, until the result is called. */
   observe(changed: (id: bigint) => void): () => void {
     this.#observers.add(changed);
     return () => void this.#observers.delete(changed);

@@ -32,7 +32,7 @@ export async function* roundsOf(
   if (round.length > 0) yield round;
 }
 
-/** Each batch lies in one partition and one shard. Of records with the same key, only the last is kept. */
+/** Each batch lies in one partition of one shard. Of records with one key, only the last stays. */
 export function batchesOf(
   records: readonly FileRecord[],
   limits: {

@@ -166,7 +166,8 @@ async function authenticate(
     const isRight = await asked.passwords.isRight(password, auth.hashedPasswordOf(name));
     if (!isRight) throw new ClusterError("AUTH_FAILED");
     const secret = randomBytes(24).toString("base64url");
-    const simpleToken = `${handler.nowSecond()}.${secret}${handler.replicator?.sharding.users.tag ?? ""}`;
+    const tag = handler.replicator?.sharding.users.tag ?? "";
+    const simpleToken = `${handler.nowSecond()}.${secret}${tag}`;
     const authenticated = { name, password: "", simpleToken };
     const outcome = await handler.proposeAsNobody({ authenticate: authenticated });
     assert(outcome.kind === "auth", "an authentication is answered as one");

@@ -1,7 +1,7 @@
 /**
  * Takes the highest revision that a client has seen at other nodes, so that its revisions increase
  * although it has a connection to each shard. A client could name any number. So a node believes
- * small steps only, from an allowance that grows with its own writes, and otherwise asks the shards.
+ * small steps only, from an allowance that grows with its own writes, and checks larger ones.
  */
 import { replicaLimits } from "#cluster/replicas";
 import { attempted } from "./commit/ask.ts";

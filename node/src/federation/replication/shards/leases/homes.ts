@@ -1,6 +1,6 @@
 /**
  * Finds the shard that times a lease. A generated id is even, and begins with a one and the tag of
- * its home. For any other id, which a client chose or an earlier release made, all shards are asked.
+ * its home. All shards are asked for any other id, such as one that a client chose.
  */
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError } from "#cluster/mvcc";

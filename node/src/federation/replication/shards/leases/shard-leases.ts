@@ -36,7 +36,7 @@ export class ShardLeases {
     this.duties = new LeaseDuties({ ...given, homes: this.#homes, server: new LeaseServer(given) });
   }
 
-  /** Takes grants and revocations, and lends `write` the leases of its puts. @throws ClusterError */
+  /** Grants, revokes, or gives shards the leases that `write` needs. @throws ClusterError */
   async propose(request: Request, write: () => Promise<Outcome>): Promise<Outcome> {
     const { leaseGrant, leaseRevoke, header } = request;
     if (leaseGrant !== undefined) return this.#grant(leaseGrant);
@@ -49,8 +49,8 @@ export class ShardLeases {
     const ids = leasesOf(request);
     if (ids.length === 0) return write();
     const user = this.#checked(request.header);
-    if (user !== "")
-      await Promise.all(ids.map((id) => this.#atHome({ action: "checkAll", id, user })));
+    const checked = user === "" ? [] : ids;
+    await Promise.all(checked.map((id) => this.#atHome({ action: "checkAll", id, user })));
     for (const attached = new Set<string>(); ;) {
       try {
         return await write();
@@ -126,7 +126,7 @@ export class ShardLeases {
     });
   }
 
-  /** On the root: gets copies of a shard's leases, to adopt once it has left. @throws ClusterError */
+  /** On the root: copies a shard's leases, to adopt them once it has left. @throws ClusterError */
   async inherit(shard: etcd.Shard): Promise<void> {
     const { self: guest } = this.#links.shards.state;
     for (const batch of batchesOf(await this.#listAt(shard, ""))) {
