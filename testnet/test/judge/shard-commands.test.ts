@@ -21,7 +21,10 @@ const missing =
 
 /** Resolves with the response's status and body. */
 async function post(url, { token = "", ...body }) {
-  const headers = { "content-type": "application/json", ...(token && { authorization: token }) };
+  const headers = {
+    "content-type": "application/json",
+    ...(token === "" ? {} : { authorization: token }),
+  };
   // The explorer's page names its own origin.
   if (url instanceof URL) headers.origin = url.origin;
   const response = await fetch(url, { method: "POST", headers, body: JSON.stringify(body) });

@@ -97,7 +97,7 @@ describe("bank transfers across three shards with skewed clocks", () => {
 
   it("conserve the total and stay linearizable under kill -9, partitions and moves", async () => {
     for (const at of [1, 2]) await move(branches[at], names[at]);
-    const revision = await bank.open();
+    const revision = await until(() => bank.open());
     const { signal } = stopped;
     for (const shard of shards) run(bank.watch(shard.nodes[0].etcd, { revision, signal }));
     const clients = { isOver: false };
@@ -126,7 +126,10 @@ describe("bank transfers across three shards with skewed clocks", () => {
     // A transfer whose client gave up may still commit, so the watchers must agree with a read.
     await until(async () => {
       const newest = (await bank.snapshot())?.kvs.map(({ modRevision }) => Number(modRevision));
-      return newest && bank.watchers.every((one) => Number(one.revision) === Math.max(...newest));
+      return (
+        newest !== undefined &&
+        bank.watchers.every((one) => Number(one.revision) === Math.max(...newest))
+      );
     });
     bank.check();
     assert.ok(bank.committed.size >= 40);

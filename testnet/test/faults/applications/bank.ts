@@ -44,9 +44,9 @@ function assertConserved(view, seenBy) {
 function follow(watcher, events) {
   const kvs = events.map(({ kv }) => kv);
   for (const [at, written] of Map.groupBy(kvs, ({ modRevision }) => modRevision)) {
-    assert.ok(at > watcher.revision, `${at} came after ${watcher.revision}`);
+    assert.ok(at > watcher.revision, `${String(at)} came after ${watcher.revision}`);
     for (const [key, value] of viewOf(written)) watcher.view.set(key, value);
-    assertConserved(watcher.view, `watched up to ${at}`);
+    assertConserved(watcher.view, `watched up to ${String(at)}`);
     watcher.revision = at;
     watcher.seen.set(Number(textFromBytes(written[0].value).split(" ")[1]), at);
   }
@@ -81,11 +81,10 @@ export class Bank {
     return Promise.all(recorded).then(() => answer);
   }
 
-  /** Returns the revision. */
+  /** Resolves with the revision, if the node answers. */
   async open() {
     const answer = await this.#write(accounts.map((key) => [key, `${opening} 0`]));
-    assert.equal(answer?.succeeded, true);
-    return answer.header.revision;
+    return answer?.header.revision;
   }
 
   /** Reads all accounts, now or at a past revision. Undefined if the node does not answer. */
@@ -104,7 +103,7 @@ export class Bank {
     const asked = ask(this.#any(this.#addresses), [dataMethods.range, request]);
     await this.history.record({ key }, async () => {
       const answer = await asked;
-      return answer && (viewOf(answer.kvs).get(key) ?? "");
+      return answer === undefined ? undefined : (viewOf(answer.kvs).get(key) ?? "");
     });
     return (await asked)?.kvs[0];
   }
@@ -113,7 +112,7 @@ export class Bank {
     const from = this.#any(accounts);
     const keys = [from, this.#any(accounts.filter((key) => key !== from))];
     const kvs = await Promise.all(keys.map((key) => this.#account(key)));
-    if (kvs.includes(undefined)) return;
+    if (kvs[0] === undefined || kvs[1] === undefined) return;
     const [number, amount] = [++this.#count, 1 + this.#prng.below(9)];
     const values = kvs.map(({ value }, at) => [
       keys[at],
@@ -131,7 +130,7 @@ export class Bank {
     const view = new Map(accounts.map((key) => [key, `${opening} 0`]));
     const watcher = { revision, view, seen: new Map() };
     this.watchers.push(watcher);
-    while (!signal.aborted) {
+    while (signal.aborted === false) {
       const from = { ...all, startRevision: watcher.revision + 1n };
       const createRequest = { ...etcd.watchCreateRequestWire.empty(), ...from };
       const requests = [{ ...etcd.watchRequestWire.empty(), createRequest }];

@@ -6,9 +6,15 @@
 import { assert, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { bool, etcd, message, optional, uint64 } from "@pyralog/chain/codec";
 import { ClusterError, nameFromSpan, storedRules, type Outcome } from "#cluster/mvcc";
-import { bulkLimits, bulkPartWire, markWire, partKind, type BulkMark } from "#cluster/shards";
+import {
+  bulkLimits,
+  bulkPartWire,
+  markWire,
+  partKind,
+  sharedLeaseLimits,
+  type BulkMark,
+} from "#cluster/shards";
 import { hasCode } from "../parts.ts";
-import { attempted } from "./commit/ask.ts";
 import type { Plan } from "./commit/attempt.ts";
 import type { Transactions } from "./commit/transactions.ts";
 import type { ShardLinks } from "./shard-links.ts";
@@ -93,7 +99,8 @@ export class ShardBulk {
       return await this.#send({ ...sending, isNextBatch });
     } catch (error) {
       if (!hasCode(error, ["BULK_BATCH_MISSING"])) throw error;
-      if (!(await before?.isWritten) && !(await this.#isNext(sending.bulkBatch))) throw error;
+      const isNext = (await before?.isWritten) === true || (await this.#isNext(sending.bulkBatch));
+      if (!isNext) throw error;
     }
     return this.#send({ ...sending, isNextBatch: true });
   }
@@ -101,12 +108,20 @@ export class ShardBulk {
   /** Whether a shard has the batch before this one. @throws ClusterError if one is unreachable */
   async #isNext({ client, sequence }: etcd.BulkBatch): Promise<boolean> {
     const body = callWire.encode({ ...callWire.empty(), client });
+    // The rest of the request's time is for the batch.
+    const endMs = this.#links.parts.monotonicMs + sharedLeaseLimits.askMsMax;
     const calls = this.#links.shards.state.map.shards.map(async (shard) => {
-      const value = await this.#links.call(shard, { topic: "bulk", body, isRepeatable: true });
+      const value = await this.#links.call(shard, {
+        topic: "bulk",
+        body,
+        endMs,
+        isRepeatable: true,
+      });
       return markWire.decode(value).sequence + 1n >= sequence;
     });
-    const found = calls.map(async (call) => ((await attempted(call)) ? true : Promise.reject()));
-    return Promise.any(found).catch(async () => (await Promise.all(calls)).includes(true));
+    const results = await Promise.allSettled(calls);
+    if (results.some((result) => result.status === "fulfilled" && result.value)) return true;
+    return (await Promise.all(calls)).includes(true);
   }
 
   async #markHere(client: bigint): Promise<BulkMark> {

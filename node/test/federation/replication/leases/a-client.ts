@@ -24,21 +24,23 @@ export function clientOf(site, credentials = {}) {
   const caller = { commonName: user, requestBytes: 0, decodedBytes: 0, signal, header };
 
   async function call(name, fields = {}) {
-    const { wires, answer } = methodOf(name);
-    return wires.response.decode(await answer(encoded(wires, fields), caller));
+    const method = methodOf(name);
+    const { wires } = method;
+    return wires.response.decode(await method.answer(encoded(wires, fields), caller));
   }
 
   /** `client.answers` grows until the stream ends. */
   async function stream(name, requests) {
     const answers = [];
     client.answers = answers;
-    const { wires, serve } = methodOf(name);
+    const method = methodOf(name);
+    const { wires } = method;
     const left = requests.map((fields) => fields.bytes ?? encoded(wires, fields));
     const send = (given) =>
       Promise.resolve(
         void answers.push(wires.response.decode(typeof given === "function" ? given() : given)),
       );
-    await serve({ ...caller, receive: () => Promise.resolve(left.shift()), send });
+    await method.serve({ ...caller, receive: () => Promise.resolve(left.shift()), send });
     return answers;
   }
 

@@ -89,7 +89,7 @@ describe("a bulk stream on shards", () => {
         [1, 1n, false],
         [0, 0n, false],
       ]);
-      assert.ok(replies[0].kvs.every(({ modRevision }) => modRevision <= header.revision));
+      for (const { modRevision } of replies[0].kvs) assert.ok(modRevision <= header.revision);
     }),
   );
 

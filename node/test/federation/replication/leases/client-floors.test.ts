@@ -13,14 +13,8 @@ describe("a client's revision floor", () => {
     threeShards(async ({ c1, c2, network }) => {
       network.cut(() => true);
       let floor = 0;
-      for (const [site, name] of [
-        [c1, "b"],
-        [c1, "b"],
-        [c1, "b"],
-        [c2, "d"],
-        [c2, "d"],
-        [c1, "b"],
-      ]) {
+      for (const name of "bbbddb") {
+        const site = name === "b" ? c1 : c2;
         const revision = await put(site, { record: `${name}=1`, floor });
         assert.ok(revision > floor);
         floor = revision;

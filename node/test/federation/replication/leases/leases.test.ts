@@ -9,10 +9,7 @@ import { addUsers, clientOf, move } from "./a-client.ts";
 
 const withClients = (test) =>
   threeShards((federation) =>
-    test({
-      ...federation,
-      at: federation.sites.map((one) => clientOf(one)),
-    }),
+    test(Object.assign(federation, { at: federation.sites.map((one) => clientOf(one)) })),
   );
 
 const namesOf = (keys) => keys.map((key) => textFromBytes(key).slice(3));
@@ -66,7 +63,7 @@ describe("a lease on shards", () => {
     "is granted once when several nodes choose its id",
     withClients(async ({ at }) => {
       const results = await Promise.allSettled(at.map((client) => client.grant(7n)));
-      const codes = results.map(({ reason }) => reason?.code ?? "");
+      const codes = results.map(({ reason }) => String(reason?.code ?? ""));
       assert.deepEqual(codes.toSorted(), ["", "LEASE_EXISTS", "LEASE_EXISTS"]);
     }),
   );

@@ -51,11 +51,11 @@ describe("users on shards", () => {
   );
 
   const password = { name: "ann", password: "", hashedPassword: "other" };
-  for (const [what, requests] of [
-    ["a changed password", [{ authUserChangePassword: password }]],
-    ["a deleted user", [{ authUserDelete: { name: "ann" } }]],
-    ["disabled authentication", [{ authDisable: {} }, { authEnable: {} }]],
-  ]) {
+  for (const [what, requests] of Object.entries({
+    "a changed password": [{ authUserChangePassword: password }],
+    "a deleted user": [{ authUserDelete: { name: "ann" } }],
+    "disabled authentication": [{ authDisable: {} }, { authEnable: {} }],
+  })) {
     it(
       `lose their tokens everywhere with ${what}, although the issuer hears of it late`,
       withUsers(async ({ c0, c1, c2, sites, network, sleep }) => {

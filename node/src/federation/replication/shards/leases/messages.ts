@@ -14,7 +14,7 @@ import { storedRules } from "#cluster/mvcc";
 import { leaseRecordWire } from "#cluster/shards";
 import type { ShardLinks, ShardMessage } from "../shard-links.ts";
 
-export type LeaseAction =
+type LeaseAction =
   /** At a lease's home, which otherwise refuses with `LEASE_NOT_FOUND`. */
   | "revoke"
   | "keepAlive"

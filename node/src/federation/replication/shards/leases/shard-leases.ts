@@ -44,7 +44,7 @@ export class ShardLeases {
     return this.lend(request, write);
   }
 
-  /** Repeats `write` once the shards of the request's puts have their leases. @throws ClusterError */
+  /** Repeats `write` once the shards of the puts have their leases. @throws ClusterError */
   async lend<Value>(request: Request, write: () => Promise<Value>): Promise<Value> {
     const ids = leasesOf(request);
     if (ids.length === 0) return write();
