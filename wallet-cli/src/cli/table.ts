@@ -14,14 +14,15 @@ Operators: = != < <= > >=. Example:
 const collect = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
 
 export function defineTable(group: Command): void {
-  atPlace(group.command("create <name> <prefix> <columns>"))
+  atPlace(group.command("create <name> <prefix> [columns]"))
     .description("name a prefix, and give types to the fields of its JSON records")
     .option("--strict", "refuse writes that do not fit")
+    .option("--infer", "take the columns from the records; with --dry-run, only propose them")
     .addHelpText("after", createHelp)
     .action(
       run(({ commands, context, args: [name = "", prefix = "", columns = ""], own }) => {
-        const isStrict = own["strict"] === true;
-        return commands.createTable(context, { name, prefix, columns, isStrict, ...placeIn(own) });
+        const flags = { isStrict: own["strict"] === true, infers: own["infer"] === true };
+        return commands.createTable(context, { name, prefix, columns, ...flags, ...placeIn(own) });
       }),
     );
   atPlace(group.command("list"))

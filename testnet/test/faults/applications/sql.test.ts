@@ -90,8 +90,9 @@ describe("SQL on a node", () => {
     return Number(result.sync_info.latest_block_height);
   }
 
-  const pyralog = (...args) =>
-    promisify(execFile)(process.execPath, [wallet, "sql", "--endpoint", node.etcd, ...args]);
+  const command = (...args) =>
+    promisify(execFile)(process.execPath, [wallet, ...args, "--endpoint", node.etcd]);
+  const pyralog = (...args) => command("sql", ...args);
 
   it("equals plain JavaScript over the same revision, under a running writer", async () => {
     const first = await underWriter(data.sql(report));
@@ -142,6 +143,19 @@ describe("SQL on a node", () => {
     });
     assert.deepEqual((await posted.json()).rows, ['["/orders/x"]']);
     await data.delete("/orders/x");
+  });
+
+  it("infers a table's columns, and with --dry-run only proposes them", async () => {
+    const create = ["table", "create", "inferred", "/orders/", "--infer"];
+    const { stdout, stderr } = await command(...create, "--dry-run");
+    const columns =
+      "customer bigint not null, total decimal(18,2) not null, serial bigint not null";
+    assert.ok(stdout.includes(columns), stdout);
+    assert.match(stderr, /values are not JSON objects/);
+    await command(...create);
+    const sum = "select sum(total), max(serial) from";
+    const { rows } = await data.sql(`${sum} inferred`);
+    assert.deepEqual(rows, (await data.sql(`${sum} records('/orders/')`)).rows);
   });
 
   it("ends a query that exhausts memory or time, while blocks and puts go on", async () => {

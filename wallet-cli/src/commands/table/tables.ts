@@ -8,6 +8,7 @@ import type { Context } from "../context.ts";
 import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
 import { shown } from "../data/records.ts";
 import { findMisfits, misfitsText, type Misfits } from "./check.ts";
+import { proposeColumns, showProposal } from "./infer.ts";
 import {
   describeTables,
   needs,
@@ -21,6 +22,7 @@ import {
 export interface Creation extends Named {
   readonly prefix: string;
   readonly columns: string;
+  readonly infers: boolean;
   readonly isStrict: boolean;
 }
 
@@ -35,11 +37,15 @@ const misfitsShown = 5;
 
 export async function createTable(context: Context, words: Creation): Promise<void> {
   const { name, isStrict } = words;
-  const [prefix, columns] = [bytesFromText(words.prefix), columnsFromText(words.columns)];
+  if (words.infers === (words.columns !== "")) throw usage("give either the columns or --infer");
+  if (words.infers && context.options.dryRun === true) return showProposal(context, words);
+  const given = words.infers ? undefined : columnsFromText(words.columns);
   if (isDryRun(context, `create the table ${name}`)) return;
-  const table = { name, prefix, columns, isStrict, indexes: [] };
-  const send = (node: DataNode): Promise<etcd.TablesResponse> =>
-    node.call(tableMethods.create, table);
+  const send = async (node: DataNode): Promise<etcd.TablesResponse> => {
+    const columns = given ?? (await proposeColumns(context, { node, prefix: words.prefix }));
+    const prefix = bytesFromText(words.prefix);
+    return node.call(tableMethods.create, { name, prefix, columns, isStrict, indexes: [] });
+  };
   await define(context, { place: words, verb: "created", send });
 }
 
