@@ -31,6 +31,7 @@ function portsFrom(base: number): readonly string[] {
     `--federation.laddr=tcp://127.0.0.1:${base + 5}`,
     `--ethereum.laddr=tcp://127.0.0.1:${base + 7}`,
     ...["rest", "grpc", "explorer"].map((name) => `--${name}.laddr=tcp://127.0.0.1:0`),
+    "--sql.postgres_laddr=tcp://127.0.0.1:0",
   ];
 }
 

@@ -35,8 +35,8 @@ export async function openPostgres(
       if (isMovable) continue;
       throw error;
     }
-    const address = textFromTcpAddress({ ...listen, port: server.port });
-    log.write("info", "serving PostgreSQL's clients", { address });
+    const address = textFromTcpAddress(wanted);
+    if (offset > 0) log.write("info", "the PostgreSQL port was taken, and has moved", { address });
     return server;
   }
   const remedy = "write a free address as sql.postgres_laddr";
