@@ -60,7 +60,7 @@ export async function run(report: Report): Promise<void> {
     await measureAggregates(node, { table: many, released: started[1]?.node, report });
     await measurePuts(node, { table: many, report });
   } finally {
-    for (const { stop } of started) await stop();
+    for (const running of started) await running.stop();
   }
 }
 

@@ -58,7 +58,7 @@ export class QueryProcess {
   rest(): void {
     if (!this.isAlive) return;
     const { memoryBytesMax } = this.#settings;
-    const keptBytes = memoryOf(this.#child, "VmRSS") || this.#reportedBytes;
+    const keptBytes = Math.max(memoryOf(this.#child, "VmRSS"), this.#reportedBytes);
     const isLarge =
       keptBytes > Math.min(sqlLimits.idleBytesMax, 0.75 * memoryBytesMax) ||
       memoryOf(this.#child, "VmHWM") > memoryBytesMax;

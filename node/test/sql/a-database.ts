@@ -63,13 +63,13 @@ export async function aDatabase() {
     run,
     query: async (query, options) => decoded(await run(query, options)),
     /** A key has one character for each byte. Without a value, it is deleted. */
-    write(name, value) {
+    write: (name, value) => {
       const key = Buffer.from(name, "latin1");
       if (value === undefined)
         return propose({ deleteRange: { ...etcd.deleteRangeRequestWire.empty(), key } });
       return propose({ put: { ...etcd.putRequestWire.empty(), key, value: Buffer.from(value) } });
     },
-    async define(table, { builds = true } = {}) {
+    define: async (table, { builds = true } = {}) => {
       await change({ change: { before: machine.tables.get(table.name), after: table } });
       const next = () => (builds ? machine.tables.indexes.nextBatch() : undefined);
       for (let batch = next(); batch !== undefined; batch = next()) await change({ batch });

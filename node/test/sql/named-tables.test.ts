@@ -71,7 +71,7 @@ describe("a named table", () => {
   ]) {
     it(`converts the field that this uses without a plain name: ${select}`, async () => {
       const [row] = await rowsOf(`select ${select} limit 1`);
-      assert.ok(row.some((cell) => Math.abs(cell) === 7));
+      assert.ok(new Set(row.map(Number).map(Math.abs)).has(7));
     });
   }
 
@@ -136,7 +136,7 @@ describe("a named table", () => {
     ["select $1", "parameter", [{ text: "1", type: "int[]" }]],
     ["select $1", "conversion", [{ text: "x", type: "int" }]],
   ]) {
-    it(`refuses as ${String(kind)}: ${String(query)} ${JSON.stringify(parameters)}`, () =>
+    it(`refuses with its kind: ${JSON.stringify([query, kind, parameters])}`, () =>
       assert.rejects(database.query(query, { parameters }), { reason: "SQL_INVALID", kind }));
   }
 

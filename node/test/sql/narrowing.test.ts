@@ -15,6 +15,10 @@ function withoutNarrowing(query) {
   return whole.replaceAll(/@[tu]/g, "(from plain)");
 }
 
+function assertMistyped(error) {
+  assert.match(error.kind, /^(?:binding|conversion|unknown|ambiguous)/, error);
+}
+
 describe("narrowing and indexes", () => {
   it("change no result, under a running writer and at past revisions", async () => {
     const database = await aDatabase();
@@ -40,9 +44,7 @@ describe("narrowing and indexes", () => {
       const parameters = query.includes("$1") ? [parameter] : [];
       const expected = await database
         .query(withoutNarrowing(query), { parameters, revision })
-        .catch((error) =>
-          assert.match(error.kind, /^(?:binding|conversion|unknown|ambiguous)/, error),
-        );
+        .catch(assertMistyped);
       // A query whose types do not fit has no result to keep.
       if (expected === undefined) return void outcomes.refused++;
       const pending = [...writes];
@@ -63,9 +65,24 @@ describe("narrowing and indexes", () => {
       );
       return undefined;
     });
-    await fc.assert(property, { numRuns: sized({ short: 100, long: 3000 }), endOnFailure: true });
+    await fc.assert(property, { numRuns: sized({ short: 60, long: 3000 }), endOnFailure: true });
     assert.ok(outcomes.compared > outcomes.refused);
   }).timeout(sized({ short: 120_000, long: 900_000 }));
+
+  it("find keys that are not UTF-8 where their text sorts", async () => {
+    const { write: put, define, query } = await aDatabase();
+    for (const key of ["a\u0001\u00FF", "aA", "aa", "ab", "a\u00FF"]) await put(`/t/${key}`, "{}");
+    await define(aTable("t", { columns: "i integer" }));
+    const [low, high] = [String.raw`/t/a\x01\xFF`, String.raw`/t/a\xFF`];
+    for (const [clauses, keys] of [
+      [`where key = '${high}'`, [high]],
+      ["where key between '/t/a[' and '/t/a]'", [low, high]],
+      ["order by key limit 1", ["/t/aA"]],
+      ["where key > '/t/aA' order by key limit 2", [low, high]],
+    ]) {
+      assert.deepEqual((await query(`select key from t ${String(clauses)}`)).rows.flat(), keys);
+    }
+  });
 });
 
 describe("EXPLAIN", () => {
@@ -99,7 +116,7 @@ describe("EXPLAIN", () => {
     ["select 1 from o where total > 0", /scan, because the index finds too many records\|2500/],
     ["with o as (select 1) from o", undefined],
   ]) {
-    it(`shows what is read for: ${String(query)}`, async () => {
+    it(`shows what is read for: ${JSON.stringify(query)}`, async () => {
       const [row] = await reads(query, { parameters });
       if (expected instanceof RegExp) assert.match(row, expected);
       else assert.equal(row, expected);

@@ -12,7 +12,7 @@ export function defineSql(sql: Command): void {
     .option(
       "--param <value>",
       "the value of $1, then of $2, …",
-      (value: string, earlier: readonly string[] = []) => [...earlier, value],
+      (value: string, earlier: readonly string[] | undefined) => [...(earlier ?? []), value],
     )
     .option("--revision <revision>", "read at a past revision; with shards, as root=42,s1=7")
     .option("--format <format>", "table, json or csv (default: table)")

@@ -68,9 +68,9 @@ function parameterFrom(given: unknown, at: number): etcd.SqlParameter {
   // Numbers of different widths make one list.
   const widest = ["decimal", "hugeint", "bigint"].filter((type) => types.has(type));
   if (types.size > Math.max(1, widest.length)) throw invalid(`$${at + 1} mixes types in a list`);
-  const [type] = [...widest, ...types];
+  const [type = ""] = [...widest, ...types];
   const texts = items.map(({ value, isNull }) => (isNull ? null : value));
-  return { value: JSON.stringify(texts), type: `${type || "text"}[]`, isNull: false };
+  return { value: JSON.stringify(texts), type: `${type === "" ? "text" : type}[]`, isNull: false };
 }
 
 /** A number means what its digits would in the query, so that `total = $1` finds 19.99. */

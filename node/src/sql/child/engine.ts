@@ -54,7 +54,7 @@ export class Engine {
     const scalars = `select function_name from system.main.duckdb_functions()
       group by 1 having bool_and(function_type = 'scalar' and not has_side_effects)`;
     this.#scalars ??= new Set((await connection.runAndReadAll(scalars)).getColumns()[0]);
-    return names.every((name) => this.#scalars?.has(name));
+    return names.every((name) => this.#scalars?.has(name) === true);
   }
 
   close(): void {

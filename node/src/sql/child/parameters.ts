@@ -36,9 +36,9 @@ export function withListTypes(
 ): readonly Parameter[] {
   const length = Math.max(given.length, ...statement.parameters);
   return Array.from({ length }, (_, at) => {
-    const { text = null, type } = given[at] ?? {};
+    const { text = null, type = "" } = given[at] ?? {};
     const column = statement.lists.get(at + 1);
-    if (type || column === undefined) return { text, type };
+    if (type !== "" || column === undefined) return { text, type };
     const found = columns.find(({ name }) => folded(name) === column)?.type ?? "text";
     return { text, type: `${duckDbNames[found] ?? found.replace(/\(.*/, "")}[]` };
   });
@@ -120,7 +120,8 @@ function itemsOf(text: string): readonly unknown[] | undefined {
 function decimalFor(items: readonly unknown[]): string {
   let [whole, scale] = [1, 0];
   for (const item of items.filter((one) => one !== null)) {
-    const [all, before = "", after = ""] = /^[+-]?(\d*)(?:\.(\d*))?$/.exec(String(item)) ?? [];
+    const written = typeof item === "string" ? item : JSON.stringify(item);
+    const [all, before = "", after = ""] = /^[+-]?(\d*)(?:\.(\d*))?$/.exec(written) ?? [];
     if (all === undefined) return "DOUBLE";
     [whole, scale] = [Math.max(whole, before.length), Math.max(scale, after.length)];
   }

@@ -1,7 +1,7 @@
 /** Checks the syntax tree that DuckDB's parser gives for a query, and finds what it reads. */
 import { sqlLimits } from "../limits.ts";
 import { invalidQuery } from "../sql-error.ts";
-import { at, descendants, folded, listAt, textAt, type Tree } from "./syntax-tree.ts";
+import { at, descendants, folded, isTree, listAt, textAt, type Tree } from "./syntax-tree.ts";
 import { tableUses, type TableUse } from "./table-uses.ts";
 
 export interface Statement {
@@ -54,7 +54,7 @@ export function statementFrom(serialized: string): Statement {
     hasStar: trees.some((tree) => tree["type"] === "STAR"),
     references,
     needed: usesAll ? undefined : new Set([...references, ...receivers].map(folded)),
-    showsCatalog: trees.some((tree) => tree["type"] === "SHOW_REF" && !tree["query"]),
+    showsCatalog: trees.some((tree) => tree["type"] === "SHOW_REF" && !isTree(tree["query"])),
     parameters: listAt(root, "statements.0.named_param_map").map(parameterNumber),
     lists: new Map(trees.flatMap(listIn)),
   };

@@ -5,7 +5,7 @@
  */
 import { at, folded, isTree, listAt, textAt, type Tree } from "./syntax-tree.ts";
 
-export interface Filter {
+interface Filter {
   readonly expression: unknown;
   /** False where USING or NATURAL merges columns, so that a bare name may be another table's. */
   readonly allowsBareNames: boolean;
@@ -74,11 +74,12 @@ function useAt(tree: Tree, place: Place): TableUse | undefined {
   const path = listAt(tree, "qualified_name.path").map((part) => folded(String(part)));
   const ownName = isRecords ? "records" : folded(textAt(tree, "table_name"));
   if (!isRecords && path.length === 1 && place.shadowed.has(ownName)) return undefined;
+  const alias = folded(textAt(tree, "alias"));
   const { filters, select } = isAltered(tree) ? unfiltered : place;
   return {
     kind: isRecords ? "records" : "table",
     name: isRecords ? textAt(tree, "function.arguments.0.expression.literal.text") : ownName,
-    alias: folded(textAt(tree, "alias")) || ownName,
+    alias: alias === "" ? ownName : alias,
     isCatalog: catalogSchemas.has(path.at(-2) ?? ""),
     isDescribed: place.isDescribed,
     filters,
@@ -124,7 +125,7 @@ function filtersOf(
   }
   if (tree["type"] !== "JOIN" || !rowWiseJoins.has(tree["ref_type"])) return unfiltered;
   const type = textAt(tree, "join_type");
-  const isVisible = visibleSides[type]?.includes(branch) === true && !textAt(tree, "alias");
+  const isVisible = visibleSides[type]?.includes(branch) === true && textAt(tree, "alias") === "";
   const merges = tree["ref_type"] === "NATURAL" || listAt(tree, "using_columns").length > 0;
   const passed = outer.map((filter) => (merges ? { ...filter, allowsBareNames: false } : filter));
   const own = sidesOfCondition[type]?.includes(branch) === true ? filterOf(tree["condition"]) : [];

@@ -34,6 +34,6 @@ export async function showProposal(
   });
   context.output.answer({
     json: { dryRun: true, columns: columns.map((column) => ({ ...column })) },
-    text: `would create the table ${words.name} with these columns (--dry-run):\n${texts.join(", ")}`,
+    text: `would create the table ${words.name} (--dry-run):\n${texts.join(", ")}`,
   });
 }

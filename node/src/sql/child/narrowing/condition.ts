@@ -3,7 +3,7 @@
  * the filter is, and whatever is not understood, NOT and collations included, is `unknown`.
  */
 import type { Parameter } from "../../messages.ts";
-import { at, folded, listAt, textAt } from "../syntax-tree.ts";
+import { at, folded, isTree, listAt, textAt } from "../syntax-tree.ts";
 import type { TableUse } from "../table-uses.ts";
 import { constantOf, constantsOf, type Constant } from "./constant.ts";
 
@@ -130,7 +130,7 @@ function fromAny(tree: unknown, scope: Scope): Condition {
     at(tree, "comparison_type") === "COMPARE_EQUAL" &&
     at(select, "from_table.type") === "EMPTY" &&
     listAt(select, "modifiers").length === 0 &&
-    ["where_clause", "having", "qualify", "sample"].every((name) => !at(select, name)) &&
+    ["where_clause", "having", "qualify", "sample"].every((name) => !isTree(at(select, name))) &&
     at(call, "function_name") === "unnest";
   if (!isList) return unknown;
   const constants = constantsOf(at(call, "arguments.0.expression"), scope.parameters);

@@ -38,7 +38,8 @@ export function constantOf(tree: unknown, parameters: readonly Parameter[]): Con
       const inner = constantOf(at(tree, "child"), parameters);
       const sizes = listAt(tree, "type_expr.children").map((one) => textAt(one, "literal.text"));
       const isPlain = at(tree, "try_cast") === false && sizes.every((size) => /^\d+$/.test(size));
-      const type = textAt(tree, "type_expr.type_name") + (sizes[0] ? `(${sizes.join()})` : "");
+      const type =
+        textAt(tree, "type_expr.type_name") + (sizes.length > 0 ? `(${sizes.join()})` : "");
       return inner && isPlain && type !== "" ? cast(inner, type) : undefined;
     }
     default:

@@ -1,6 +1,6 @@
 /** Recognises a SELECT that needs only the first rows that pass its WHERE clause. */
 import type { Parameter } from "../../messages.ts";
-import { at, descendants, folded, listAt, textAt, type Tree } from "../syntax-tree.ts";
+import { at, descendants, folded, isTree, listAt, textAt, type Tree } from "../syntax-tree.ts";
 import { constantOf } from "./constant.ts";
 
 export interface PlainLimit {
@@ -28,12 +28,13 @@ export function plainLimit(select: Tree, parameters: readonly Parameter[]): Plai
     (modifiers.length === 1 || (modifiers.length === 2 && isByKey(ordering, trees))) &&
     select["aggregate_handling"] === "STANDARD_HANDLING" &&
     listAt(select, "group_sets").length === 0 &&
-    !select["having"] &&
-    !select["qualify"] &&
+    !isTree(select["having"]) &&
+    !isTree(select["qualify"]) &&
     trees.every((tree) => rowWise.has(tree["class"]));
   if (!isPlain) return undefined;
   const offset = at(limit, "offset");
-  const rows = countOf(at(limit, "limit"), parameters) + (offset ? countOf(offset, parameters) : 0);
+  const rows =
+    countOf(at(limit, "limit"), parameters) + (isTree(offset) ? countOf(offset, parameters) : 0);
   const functions = trees
     .filter((tree) => tree["class"] === "FUNCTION")
     .map((tree) => folded(textAt(tree, "function_name")));

@@ -30,7 +30,8 @@ const access = (user, signal = new AbortController().signal) => ({
 describe("the queries of several users", () => {
   let queries;
   const rowsOf = async (user, query) =>
-    (await queries.execute({ ...access(user), query, parameters: [] })).rows;
+    etcd.sqlResponseWire.decode(await queries.execute({ ...access(user), query, parameters: [] }))
+      .rows;
 
   const counter = (user) => rowsOf(user, "select current_query_id()");
 
