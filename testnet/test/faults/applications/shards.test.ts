@@ -137,7 +137,7 @@ describe("two shards of three nodes", () => {
     }
   });
 
-  it("are joined by SQL, each at its own revision and none from before a move", async () => {
+  it("are joined by SQL, at one revision or at one for each", async () => {
     const data = await connectData({ endpoints: [entry.etcd] });
     try {
       await data.put("/q/order", JSON.stringify({ customer: "ann", total: 3 }));
@@ -148,7 +148,10 @@ describe("two shards of three nodes", () => {
       assert.deepEqual([rows, Object.keys(revisions).toSorted()], [[["Oslo", 3n]], ["root", "s1"]]);
       await data.put("/q/order", JSON.stringify({ customer: "ann", total: 4 }));
       assert.deepEqual((await data.sql(query, { revision: revisions })).rows, rows);
-      await assert.rejects(data.sql(query, { revision: { ...revisions, s1: 2n } }), /compacted/);
+      assert.equal(revisions.root, revisions.s1);
+      assert.deepEqual((await data.sql(query, { revision: revisions.root })).rows, rows);
+      const later = { root: revisions.root };
+      assert.deepEqual((await data.sql(query, { revision: later })).rows, [["Oslo", 4n]]);
     } finally {
       data.close();
     }

@@ -67,7 +67,8 @@ async function start({ asking, shown }: Situation, command: string): Promise<Run
     command,
     program: etcdctl,
     words: ["--command-timeout=20s", ...(await withOwnRevisions(asking, words))],
-    environment: { ETCDCTL_ENDPOINTS: side.endpoint },
+    // etcdctl refuses a flag together with its variable.
+    environment: command.includes("--endpoints=") ? {} : { ETCDCTL_ENDPOINTS: side.endpoint },
   });
 }
 
