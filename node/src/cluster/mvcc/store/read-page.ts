@@ -1,6 +1,7 @@
 /** One page of a Range, for a shard that sends a long response in parts. */
 import { emptyBytes, type Work } from "@pyralog/chain/base";
 import { etcd, Writer } from "@pyralog/chain/codec";
+import { requestLimits } from "../check-request.ts";
 import { countOf, select, withoutValue, type CountedRead } from "../read-range.ts";
 import type { Row } from "../version-records.ts";
 import type { Versions } from "../versions.ts";
@@ -34,7 +35,7 @@ export function* readPage(
   { read, skip, bytesMax, isCounted }: PageBounds & { readonly read: CountedRead },
 ): Work<RangePage> {
   const writer = new Writer();
-  const selection = select(versions, read);
+  const selection = select(versions, { ...read, sortLimits: requestLimits });
   let [seen, length, isCut] = [0, 0, false];
   let last: Row | undefined;
   let lastKey = emptyBytes;

@@ -25,6 +25,8 @@ export interface Feed {
   readonly passed: number;
   /** Positive if the events after `passed` are compacted. */
   readonly compactRevision: number;
+  /** With `compactRevision`, if the events are too many instead. */
+  readonly reason: string;
   /** Why no more events come. After `REPLICA_MOVING` another shard has them. */
   readonly error: ClusterError | undefined;
   /**

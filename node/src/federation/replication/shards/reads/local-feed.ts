@@ -13,6 +13,7 @@ export class LocalFeed implements Feed {
   events: FedEvent[] = [];
   passed: number;
   compactRevision = 0;
+  reason = "";
   error: ClusterError | undefined;
   readonly #own: OwnRanges;
   readonly #wake: () => void;
@@ -52,7 +53,7 @@ export class LocalFeed implements Feed {
     const subs: number[] = [];
     const batch = watcher.take(batchBytes, subs);
     if (batch?.kind === "compacted") {
-      this.compactRevision = batch.compactRevision;
+      [this.compactRevision, this.reason] = [batch.compactRevision, batch.reason ?? ""];
       return;
     }
     this.passed = Math.max(this.passed, watcher.progress());

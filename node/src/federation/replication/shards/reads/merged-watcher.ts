@@ -43,7 +43,10 @@ export class MergedWatcher implements Watcher {
     const drained = feeds.filter((feed) => !hasEventsUpTo(feed, feed.passed));
     const compacted = [this.#watching, ...drained].map((one) => one.compactRevision ?? 0);
     const compactRevision = Math.max(...compacted);
-    if (compactRevision > 0) return { kind: "compacted", compactRevision };
+    if (compactRevision > 0) {
+      const reason = drained.find((feed) => feed.compactRevision === compactRevision)?.reason ?? "";
+      return { kind: "compacted", compactRevision, reason };
+    }
     const revision = Math.min(...feeds.map(({ passed }) => passed));
     this.#delivered = Math.max(this.#delivered, revision);
     const taken = feeds.flatMap(({ events }) => {

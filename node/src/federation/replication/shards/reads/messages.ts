@@ -9,6 +9,7 @@ import {
   repeated,
   safeUint64,
   safeUint64s,
+  string,
   type MessageValue,
 } from "@pyralog/chain/codec";
 
@@ -72,5 +73,6 @@ export const readReplyWire = message("pyralog.replication.ReadReply", {
   subs: safeUint64s(11),
   /** Ends a feed. */
   compactRevision: safeUint64(12),
+  reason: string(13),
 });
 export type ReadReply = MessageValue<typeof readReplyWire>;

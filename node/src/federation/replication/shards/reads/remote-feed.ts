@@ -21,6 +21,7 @@ export class RemoteFeed implements Feed {
   readonly events: FedEvent[] = [];
   passed: number;
   compactRevision = 0;
+  reason = "";
   readonly #links: ShardLinks;
   readonly #options: FeedOptions & { readonly shard: etcd.Shard };
   readonly #id: number;
@@ -81,7 +82,7 @@ export class RemoteFeed implements Feed {
       const reply = await ask(this.#links, { shard, poll, endMs, isRepeatable: false });
       for (const event of fedEvents(reply.events, reply.subs)) this.events.push(event);
       this.passed = Math.max(this.passed, reply.revision);
-      this.compactRevision = reply.compactRevision;
+      [this.compactRevision, this.reason] = [reply.compactRevision, reply.reason];
     } catch (error) {
       if (!isExpected(error)) throw error;
       if (error instanceof ClusterError && hasCode(error, final)) this.#error = error;

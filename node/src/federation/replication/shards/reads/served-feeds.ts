@@ -37,7 +37,7 @@ export class ServedFeeds {
       feed.fill(served.until);
       const { events, passed, compactRevision, error } = feed;
       if (events.length > 0) return pageOf(feed, poll.skip);
-      if (compactRevision > 0) return { compactRevision };
+      if (compactRevision > 0) return { compactRevision, reason: feed.reason };
       if (error !== undefined && passed < position) throw error;
       const isReached = served.until >= position && passed >= served.until;
       const isLate = parts.monotonicMs >= endMs || served.isOver || parts.isClosed;

@@ -118,7 +118,12 @@ export class ShardSnapshot {
     const asked = pieceRequest(request);
     const byKey = { ...asked, sortTarget: etcd.sortTarget.key, sortOrder: etcd.sortOrder.none };
     const isWhole = asked.limit <= 0n || asked.sortTarget === etcd.sortTarget.key;
-    const found = isWhole ? [await this.#inKeyOrder(byKey)] : await this.#bestOfEach(asked);
+    const { sortedKeysMax, sortedValueBytesMax } = requestLimits;
+    const limit =
+      asked.limit > 0n && asked.limit <= sortedKeysMax ? asked.limit : BigInt(sortedKeysMax + 1);
+    const found = isWhole
+      ? [await this.#inKeyOrder({ ...byKey, limit })]
+      : await this.#bestOfEach(asked);
     const { parts } = this.#links;
     const pieces: etcd.RangeResponse[] = [];
     for (const { pages, more } of found) {
@@ -127,6 +132,11 @@ export class ShardSnapshot {
         if (pages.length > 1) await parts.given.timers.pause();
       }
     }
+    const all = pieces.flatMap(({ kvs }) => kvs);
+    const isByValue = request.sortTarget === etcd.sortTarget.value;
+    const valueBytes = isByValue ? all.reduce((sum, { value }) => sum + value.length, 0) : 0;
+    if (all.length > sortedKeysMax || valueBytes > sortedValueBytesMax)
+      throw new ClusterError("SORT_TOO_LARGE");
     const { kvs, more } = await parts.inSlices(joinRanges(request, pieces));
     return { pages: [etcd.rangeResponseWire.encode({ ...noRecords, kvs })], more };
   }
