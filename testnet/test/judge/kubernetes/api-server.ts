@@ -2,7 +2,9 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { generateKeyPairSync, randomUUID } from "node:crypto";
 import { once } from "node:events";
-import { openSync, writeFileSync } from "node:fs";
+import { openSync, readFileSync, writeFileSync } from "node:fs";
+import type { IncomingMessage } from "node:http";
+import { request } from "node:https";
 import { join } from "node:path";
 import { portOf } from "../../e2e/port-of.ts";
 import { eventually, pyralogd, run, tool } from "./programs.ts";
@@ -12,6 +14,7 @@ export const namespace = "shop";
 export class ApiServer {
   readonly etcd = `http://127.0.0.1:${portOf(0)}`;
   readonly directory: string;
+  readonly #token = randomUUID();
   readonly #children: ChildProcess[] = [];
 
   constructor(directory: string) {
@@ -30,10 +33,15 @@ export class ApiServer {
     await run([process.execPath, pyralogd, "init", "--mode=single", ...home, ...settings]);
     this.#spawn("etcd", [process.execPath, pyralogd, "start", ...home]);
     await eventually(() => run([tool("etcdctl"), "--endpoints", this.etcd, "get", "k"]));
+    await this.serve({ etcd: this.etcd });
+  }
+
+  /** Starts only the API server. */
+  async serve({ etcd, flags = [] }: { etcd: string; flags?: readonly string[] }): Promise<void> {
     this.#writeCredentials();
     this.#spawn("apiserver", [
       tool("kube-apiserver"),
-      `--etcd-servers=${this.etcd}`,
+      `--etcd-servers=${etcd}`,
       "--etcd-compaction-interval=5s",
       "--bind-address=127.0.0.1",
       "--advertise-address=127.0.0.1",
@@ -47,6 +55,7 @@ export class ApiServer {
       "--service-cluster-ip-range=10.96.0.0/24",
       // No controller runs to create the default account.
       "--disable-admission-plugins=ServiceAccount",
+      ...flags,
     ]);
     await eventually(() => this.kubectl(["get", "--raw=/readyz"]));
   }
@@ -63,6 +72,23 @@ export class ApiServer {
     return run([tool("kubectl"), ...args], { env: this.#environment, input });
   }
 
+  /** Much cheaper than `kubectl`. A patch is a JSON merge patch. */
+  request(
+    path: string,
+    { method = "GET", body }: { method?: string; body?: object } = {},
+  ): Promise<IncomingMessage> {
+    const headers = {
+      authorization: `Bearer ${this.#token}`,
+      "content-type": method === "PATCH" ? "application/merge-patch+json" : "application/json",
+    };
+    const options = { method, headers, ca: readFileSync(this.#path("apiserver.crt")) };
+    return new Promise((resolve, reject) => {
+      request(`https://127.0.0.1:${portOf(2)}${path}`, options, resolve)
+        .on("error", reject)
+        .end(JSON.stringify(body));
+    });
+  }
+
   helm(args: readonly string[]): Promise<string> {
     return run([tool("helm"), ...args], { env: this.#environment });
   }
@@ -76,7 +102,7 @@ export class ApiServer {
   }
 
   #writeCredentials(): void {
-    const token = randomUUID();
+    const token = this.#token;
     const { privateKey } = generateKeyPairSync("ec", { namedCurve: "P-256" });
     writeFileSync(this.#path("accounts.key"), privateKey.export({ type: "sec1", format: "pem" }));
     writeFileSync(this.#path("tokens.csv"), `${token},admin,admin,system:masters\n`);

@@ -76,6 +76,18 @@ describe("a moved range", () => {
   );
 
   it(
+    "counts in the revision that Kubernetes reads for a prefix, at any node",
+    threeShards(async ({ c0, c1, c2 }) => {
+      await move(c0, ["x/", "c2"]);
+      for (const site of [c0, c1]) {
+        for (const value of [1, 2, 3]) await c2.put(`x/a=${value}`);
+        const { header } = await site.range({ key: keyOf("x"), limit: 1n });
+        assert.ok(header.revision >= (await c2.get("x/a")).modRevision);
+      }
+    }),
+  );
+
+  it(
     "stays compacted, and leaves out the versions that were",
     threeShards(async ({ c0, c1, c2 }) => {
       const first = (await c0.put("b=1")).header.revision;

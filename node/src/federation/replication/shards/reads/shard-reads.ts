@@ -1,7 +1,8 @@
 /** Ranges, watches and compactions of a unified cluster, for this node's clients and for shards. */
-import { defined } from "@pyralog/chain/base";
+import { defined, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { ClusterError, storedRules, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import { rangeOfPrefix } from "#cluster/replicas";
 import { hasCode } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { ask, type Asked } from "./ask.ts";
@@ -45,7 +46,7 @@ export class ShardReads {
   isAtHand(read: Read): boolean {
     const { shards, parts } = this.#links;
     const { revision } = parts.member.machine;
-    const ranges = [...touchedKeys(read)];
+    const ranges = rangesBehind(read);
     return (
       parts.clock.floor === revision &&
       this.#own.settledIn(ranges) === revision &&
@@ -169,13 +170,15 @@ export class ShardReads {
   }
 
   async #readOnce({ range, txn }: Read): Promise<Answer> {
-    const first = range && (await this.#readOnePage(range));
+    const ranges = rangesBehind({ range, txn });
+    const isSpanning = ranges.some((one) => this.#links.shards.piecesOf(one).length > 1);
+    const first = range && !isSpanning ? await this.#readOnePage(range) : undefined;
     if (first !== undefined) return first;
     const reads = range
       ? [range]
       : (txn?.success ?? []).concat(txn?.failure ?? []).map((one) => one.requestRange);
     const isSerializable = reads.every((one) => one?.serializable === true);
-    const snapshot = await this.snapshot([...touchedKeys({ range, txn })], isSerializable);
+    const snapshot = await this.snapshot(ranges, isSerializable);
     const response = await (txn === undefined
       ? snapshot.range(defined(range, "a read is a range or a transaction"))
       : readTxn(snapshot, txn));
@@ -251,6 +254,18 @@ export class ShardReads {
     const range = page.range.revision > 0n ? page.range : { ...page.range, revision: chosen };
     return { ...opened, ...(await this.#own.page({ ...page, range })) };
   }
+}
+
+/**
+ * The keys whose acknowledged writes the read's revision must include. Kubernetes learns the
+ * current revision of a prefix by reading it as one key, with a limit of one.
+ */
+function rangesBehind(read: Read): readonly KeyRange[] {
+  const { range } = read;
+  const isProbe = range?.limit === 1n && range.rangeEnd.length === 0 && range.revision <= 0n;
+  return isProbe && !range.serializable
+    ? [rangeOfPrefix(latin1FromBytes(range.key))]
+    : [...touchedKeys(read)];
 }
 
 function highestRevisionOf({ range, txn }: Read): number {
