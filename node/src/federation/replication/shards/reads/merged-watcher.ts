@@ -54,11 +54,15 @@ export class MergedWatcher implements Watcher {
       return events.splice(0, end < 0 ? events.length : end);
     });
     if (taken.length === 0) {
-      this.error ??= drained.find(({ error }) => error && error.code !== "REPLICA_MOVING")?.error;
+      this.error ??= drained.find(
+        ({ error }) => error !== undefined && error.code !== "REPLICA_MOVING",
+      )?.error;
       return this.error && { kind: "events", events: [], revision };
     }
     if (feeds.length > 1) {
-      taken.sort((one, other) => one.revision - other.revision || one.sub - other.sub);
+      taken.sort((one, other) =>
+        one.revision === other.revision ? one.sub - other.sub : one.revision - other.revision,
+      );
     }
     this.#watching.links.parts.clock.observe(revision);
     return { kind: "events", events: taken.map(({ event }) => event), revision };

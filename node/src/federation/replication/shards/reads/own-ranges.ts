@@ -114,6 +114,6 @@ export class OwnRanges {
   }
 }
 
-export function refuse(error: ClusterError | undefined): void {
+function refuse(error: ClusterError | undefined): void {
   if (error !== undefined) throw error;
 }
