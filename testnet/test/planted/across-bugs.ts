@@ -25,8 +25,8 @@ export const acrossBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/cluster/machine/cross-cluster/written-ranges.ts",
-        find: "[...txn.compare.map(rangeOf), ...writtenBy(txn.success)]",
-        replace: "[...writtenBy(txn.success)]",
+        find: "...txn.compare.map(rangeOf), ",
+        replace: "",
       },
     ],
     harness: { kind: "across", fixed: {} },
@@ -58,8 +58,8 @@ export const acrossBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/cluster/machine/machine.ts",
-        find: " ??\n      this.across.checkFree(request);",
-        replace: ";",
+        find: " ?? across.checkFree(request)",
+        replace: "",
       },
     ],
     harness: { kind: "across", fixed: {} },
@@ -94,8 +94,8 @@ export const acrossBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: machine,
-        find: "if (isCommitted && txn !== undefined)",
-        replace: "if (txn !== undefined)",
+        find: "if (!isCommitted || txn === undefined) return this.#remove",
+        replace: "if (txn === undefined) return this.#remove",
       },
     ],
     harness: { kind: "across", fixed: {} },

@@ -46,7 +46,7 @@ export function* forgetDiscarded(context: Context, written: Iterable<Replica>): 
   const { entry, keyspace } = context;
   for (const replica of written) {
     if (replica.departedAtMs === 0 || keyspace.versions.count(replica.range) > 0) continue;
-    const inTxn = [...operationsOf(entry.txn)].map((one) => one.requestDeleteRange);
+    const inTxn = operationsOf(entry.txn).map((one) => one.requestDeleteRange);
     const isRange = [entry.deleteRange, ...inTxn].some((one) => (one?.rangeEnd.length ?? 0) > 0);
     if (isRange) yield* forget(context, replica);
   }

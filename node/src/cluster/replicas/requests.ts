@@ -4,17 +4,20 @@ import { ClusterError } from "#cluster/mvcc";
 
 export type Request = Partial<etcd.InternalRaftRequest>;
 
-/** @yields the operations of both branches, at any depth */
-export function* operationsOf(txn: etcd.TxnRequest | undefined): Generator<etcd.RequestOp> {
-  if (txn === undefined) return;
-  for (const operation of [...txn.success, ...txn.failure]) {
-    yield operation;
-    yield* operationsOf(operation.requestTxn);
+/** The operations of both branches, at any depth. */
+export function operationsOf(
+  txn: etcd.TxnRequest | undefined,
+  found: etcd.RequestOp[] = [],
+): readonly etcd.RequestOp[] {
+  for (const operation of txn?.success.concat(txn.failure) ?? []) {
+    found.push(operation);
+    if (operation.requestTxn !== undefined) operationsOf(operation.requestTxn, found);
   }
+  return found;
 }
 
 export function comparesOf(txn: etcd.TxnRequest | undefined): readonly etcd.Compare[] {
-  const nested = [...operationsOf(txn)].map(({ requestTxn }) => requestTxn);
+  const nested = operationsOf(txn).map(({ requestTxn }) => requestTxn);
   return [txn, ...nested].flatMap((one) => one?.compare ?? []);
 }
 
@@ -24,7 +27,10 @@ export function putsOf({
   bulkBatch,
 }: Request): readonly etcd.BulkBatch["puts"][number][] {
   if (put !== undefined) return [put];
-  return bulkBatch?.puts ?? [...operationsOf(txn)].flatMap(({ requestPut }) => requestPut ?? []);
+  if (bulkBatch !== undefined) return bulkBatch.puts;
+  return operationsOf(txn)
+    .map(({ requestPut }) => requestPut)
+    .filter((one) => one !== undefined);
 }
 
 /** The distinct leases of its puts. */

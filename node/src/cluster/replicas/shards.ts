@@ -181,12 +181,17 @@ export class Shards {
     return this.#segments[this.#indexOf(key)]?.prefix ?? "";
   }
 
-  /** The one other shard that has all keys of the request; undefined if this one has them. */
-  ownerOf(request: Request): Result<etcd.Shard | undefined, ClusterError> {
+  ownersOf(request: Request): ReadonlySet<etcd.Shard> {
     const owners = new Set<etcd.Shard>();
     for (const range of touchedKeys(request)) {
       for (const { shard } of this.piecesOf(range)) owners.add(shard);
     }
+    return owners;
+  }
+
+  /** The one other shard that has all keys of the request; undefined if this one has them. */
+  ownerOf(request: Request): Result<etcd.Shard | undefined, ClusterError> {
+    const owners = this.ownersOf(request);
     const [owner] = owners;
     if (owners.size > 1) {
       const names = [...owners].map(({ name }) => name).join(", ");
@@ -234,7 +239,7 @@ export class Shards {
     const missing = this.checkReceived(touchedKeys(request));
     if (missing !== undefined) return missing;
     const { range, txn } = request;
-    for (const read of [range, ...[...operationsOf(txn)].map((one) => one.requestRange)]) {
+    for (const read of [range, ...operationsOf(txn).map((one) => one.requestRange)]) {
       if (read === undefined || read.revision <= 0n) continue;
       const isOld = [...touchedKeys({ range: read })].some(
         (one) => read.revision <= this.floorOf(one),

@@ -17,7 +17,7 @@ export function viewsOf(
   txn: etcd.TxnRequest | undefined,
 ): readonly KeyView[] {
   const compares = comparesOf(txn).filter(isRevisionCompare);
-  const ranges = [...operationsOf(txn)].flatMap(({ requestRange }) => requestRange ?? []);
+  const ranges = operationsOf(txn).flatMap(({ requestRange }) => requestRange ?? []);
   if (
     !compares.every((one) => isTranslatable(one, machine.revision)) ||
     ranges.some(namesRevision)

@@ -198,7 +198,7 @@ export class Replicator {
   #isSpanning({ txn, deleteRange }: Request): boolean {
     const { shards } = this.#parts.replicas.routes;
     if (!shards.isUnified || (txn ?? deleteRange) === undefined) return false;
-    return shards.ownerOf({ txn, deleteRange }).kind === "refused";
+    return shards.ownersOf({ txn, deleteRange }).size > 1;
   }
 
   /** For a write that does not go through this shard's log. @throws ClusterError */

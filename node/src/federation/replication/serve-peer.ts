@@ -187,7 +187,7 @@ async function read(parts: Parts, { peer, call }: Asked): Promise<Uint8Array> {
   await parts.member.readBarrier({ range, txn });
   const { reads, revision, replicas } = parts.member.machine;
   const floor = floorOf(replicas.routes.servedTo(peer, { range, txn }));
-  const ranges = [range, ...[...operationsOf(txn)].map(({ requestRange }) => requestRange)];
+  const ranges = [range, ...operationsOf(txn).map(({ requestRange }) => requestRange)];
   if (ranges.some((one) => one !== undefined && one.revision > 0n && one.revision <= floor)) {
     throw new ClusterError("REVISION_COMPACTED");
   }

@@ -40,7 +40,7 @@ export class Commits implements ShardPart {
   readonly holds: ChainHolds;
   readonly #host: ShardHost;
   readonly #kinds = new Map<number, OpenPart>();
-  readonly #opened = new WeakMap<Prepared, Part>();
+  readonly #opened = new Map<Prepared, Part>();
   #nowMs = 0;
 
   constructor(host: ShardHost) {
@@ -257,6 +257,7 @@ export class Commits implements ShardPart {
     } else if (isLost)
       this.prepared.keepLost(prepared.prepare.decider, { ...prepared, lostAtMs: this.#nowMs });
     this.prepared.remove(prepared);
+    this.#opened.delete(prepared);
     this.#host.reservations.end(reservation);
   }
 

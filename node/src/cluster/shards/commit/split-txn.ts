@@ -42,8 +42,6 @@ interface Joining {
   hasWritten: boolean;
 }
 
-const noResponse = etcd.responseOpWire.empty();
-
 export class SplitTxn {
   /** By shard id. */
   readonly parts: Map<string, { compares: TxnPartBody["compares"][number][]; pieces: Piece[] }> =
@@ -122,15 +120,14 @@ export class SplitTxn {
 
   #piecesOf(whole: etcd.RequestOp, branch: number): readonly Piece[] {
     const { requestRange, requestPut, requestDeleteRange } = whole;
-    const add = (shard: string, change: Partial<etcd.RequestOp>): Piece => {
-      const piece = { shard, number: this.#pieces++, branch, operation: { ...whole, ...change } };
+    const add = (shard: string, change?: Partial<etcd.RequestOp>): Piece => {
+      const operation = change === undefined ? whole : { ...whole, ...change };
+      const piece = { shard, number: this.#pieces++, branch, operation };
       this.#partOf(shard).pieces.push(piece);
       return piece;
     };
     if (requestPut !== undefined) {
-      return this.#cut({ key: requestPut.key, rangeEnd: emptyBytes }).map((one) =>
-        add(one.shard, {}),
-      );
+      return this.#cut({ key: requestPut.key, rangeEnd: emptyBytes }).map((one) => add(one.shard));
     }
     if (requestDeleteRange !== undefined) {
       return this.#cut(requestDeleteRange).map(({ shard, keys }) =>
@@ -164,7 +161,9 @@ export class SplitTxn {
     const succeeded = joining.taken.has(2 * number);
     const responses: etcd.ResponseOp[] = [];
     for (const step of branches[succeeded ? 0 : 1] ?? []) {
-      responses.push({ ...noResponse, ...(yield* this.#joinStep(step, joining)) });
+      responses.push(
+        Object.assign(etcd.responseOpWire.empty(), yield* this.#joinStep(step, joining)),
+      );
     }
     return { header: undefined, succeeded, responses };
   }
@@ -173,19 +172,26 @@ export class SplitTxn {
     { operation, pieces, nested }: Step,
     joining: Joining,
   ): Work<Partial<etcd.ResponseOp>> {
+    const header = {
+      clusterId: 0n,
+      memberId: 0n,
+      revision: BigInt(joining.revision),
+      raftTerm: 0n,
+    };
+    if (operation.requestPut !== undefined) {
+      joining.hasWritten = true;
+      const prevKv = joining.responses.get(pieces[0]?.number ?? 0)?.responsePut?.prevKv;
+      return { responsePut: { header, prevKv } };
+    }
     const found = pieces.flatMap(({ number }) => joining.responses.get(number) ?? []);
-    const header = { ...etcd.responseHeaderWire.empty(), revision: BigInt(joining.revision) };
     if (nested !== undefined) {
       const response = yield* this.#joinNode(nested, joining);
       return { responseTxn: { ...response, header: { ...header, revision: 0n } } };
     }
     const deletions = found.flatMap(({ responseDeleteRange }) => responseDeleteRange ?? []);
     const deleted = deletions.reduce((sum, one) => sum + one.deleted, 0n);
-    joining.hasWritten ||= operation.requestPut !== undefined || deleted > 0n;
+    joining.hasWritten ||= deleted > 0n;
     if (!joining.hasWritten) joining.early.push(header);
-    if (operation.requestPut !== undefined) {
-      return { responsePut: { header, prevKv: found[0]?.responsePut?.prevKv } };
-    }
     if (operation.requestRange === undefined) {
       const prevKvs = deletions.flatMap((one) => one.prevKvs);
       return { responseDeleteRange: { header, deleted, prevKvs } };

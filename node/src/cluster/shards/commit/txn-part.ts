@@ -98,12 +98,17 @@ export class TxnPart implements Part {
 
   decide(encoded: readonly Uint8Array[]): Result<Uint8Array, ClusterError> {
     const votes = encoded.map((vote) => txnVoteWire.decode(vote, storedRules));
-    const failed = failedNodes(votes.flatMap(({ compares }) => compares));
+    const compares: TxnVote["compares"][number][] = [];
+    const pieces: TxnVote["pieces"][number][] = [];
+    for (const vote of votes) {
+      for (const compare of vote.compares) compares.push(compare);
+      for (const piece of vote.pieces) pieces.push(piece);
+    }
+    const failed = failedNodes(compares);
     const taken = new Set([Number(failed.has(0))]);
     for (const [index, parent] of this.#body.parents.entries()) {
       if (taken.has(parent)) taken.add(2 * (index + 1) + Number(failed.has(index + 1)));
     }
-    const pieces = votes.flatMap((vote) => vote.pieces);
     const subs: number[] = [];
     let sub = 0;
     for (const { branch, writes, code } of pieces.toSorted((a, b) => a.number - b.number)) {

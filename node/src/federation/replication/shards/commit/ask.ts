@@ -5,6 +5,7 @@ import {
   type CommitCommand,
   type CommitResult,
 } from "#cluster/shards";
+import { linkLimits } from "../../limits.ts";
 import { errorFrom, isExpected } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { commitCallWire, type CommitCall } from "./messages.ts";
@@ -15,9 +16,6 @@ export interface Asked extends Partial<Omit<CommitCall, "command">> {
   readonly command?: Partial<CommitCommand>;
   readonly endMs?: number;
 }
-
-const noCall = commitCallWire.empty();
-const noCommand = commitCommandWire.empty();
 
 /** Sends a command to a shard's log. All but a decide are repeated. @throws as `ShardLinks.call` */
 export async function ask(links: ShardLinks, asked: Asked): Promise<CommitResult> {
@@ -36,10 +34,12 @@ export async function resultOf(links: ShardLinks, asked: Asked): Promise<CommitR
 export async function call(links: ShardLinks, asked: Asked): Promise<Uint8Array> {
   const shard = links.shards.get(asked.shard);
   if (shard === undefined) throw new ClusterError("REPLICA_MOVING");
-  const command = commitCommandWire.encode({ ...noCommand, ...asked.command });
-  const body = commitCallWire.encode({ ...noCall, ...asked, command });
+  const { waitMs = 0, respond, progressOf = "", drain = false, endedOf = [] } = asked;
+  const { endMs = links.parts.monotonicMs + linkLimits.forwardMsMax } = asked;
+  const command = commitCommandWire.encode(Object.assign(commitCommandWire.empty(), asked.command));
+  const body = commitCallWire.encode({ command, waitMs, respond, progressOf, drain, endedOf });
   const isRepeatable = asked.command?.decide === undefined;
-  return await links.call(shard, { ...asked, topic: "commit", body, isRepeatable });
+  return await links.call(shard, { topic: "commit", body, isRepeatable, endMs });
 }
 
 /** Resolves with undefined after a refusal or a link failure. */

@@ -5,6 +5,7 @@ import {
   KeyLocks,
   reservationEnded,
   type CommitResult,
+  type Commits,
   type Decision,
   type Locks,
   type PartBody,
@@ -33,26 +34,28 @@ export class Participant {
   /** Returns an encoded `CommitResult`. @throws ClusterError */
   async serve(call: CommitCall): Promise<Uint8Array> {
     const command = commitCommandWire.decode(call.command, storedRules);
-    const { value, revision } = await this.#apply(call, command.prepare ?? command.decide);
-    const result = { ...commitResultWire.decode(value, storedRules), revision };
-    const { part = command.decide?.part, decision = result.decision } = call.respond ?? {};
-    if (call.respond === undefined || part === undefined || decision === undefined) {
-      return commitResultWire.encode(result);
-    }
-    return commitResultWire.encode({ ...result, ...(await this.#respond(part, decision)) });
+    const result = await this.#apply(call, command.prepare ?? command.decide);
+    if (call.respond === undefined) return commitResultWire.encode(result);
+    const { part = command.decide?.part, decision = result.decision } = call.respond;
+    const response = part && decision && (await this.#respond(part, decision));
+    return commitResultWire.encode({ ...result, ...response });
   }
 
   async #apply(
     { command, waitMs }: CommitCall,
     locking: Locking | undefined,
-  ): ReturnType<ShardLinks["command"]> {
+  ): Promise<CommitResult> {
     const { parts } = this.#links;
     const endMs = parts.monotonicMs + waitMs;
     for (;;) {
       const release = locking && (await this.#turn(locking, endMs));
-      const applied = await this.#links.command("commit", command).finally(release);
-      const isLate = locking === undefined || parts.monotonicMs >= endMs;
-      if (isLate || commitResultWire.decode(applied.value).code !== "KEY_LOCKED") return applied;
+      try {
+        const { value, revision } = await this.#links.command("commit", command);
+        const result = Object.assign(commitResultWire.decode(value, storedRules), { revision });
+        if (result.code !== "KEY_LOCKED" || parts.monotonicMs >= endMs) return result;
+      } finally {
+        release?.();
+      }
     }
   }
 
@@ -62,22 +65,24 @@ export class Participant {
    * @throws ClusterError `KEY_LOCKED`
    */
   async #turn({ id, part }: Locking, endMs: number): Promise<(() => void) | undefined> {
-    const { parts } = this.#links;
+    const { parts, shards } = this.#links;
+    const commits = (): Commits => parts.member.machine.shards.commits;
+    if (commits().prepared.size === 0 && this.#claims.isEmpty) return undefined;
+    const locks = commits().open(part).locks();
     for (let hasWaited = false; ; hasWaited = true) {
-      const { commits } = parts.member.machine.shards;
-      if (commits.prepared.withId(id) !== undefined) return undefined;
-      if (!hasWaited && commits.prepared.size === 0 && this.#claims.isEmpty) return undefined;
-      const locks = commits.open(part).locks();
-      const error = commits.checkUnlocked(locks) ?? this.#checkClaims(locks);
-      if (error === undefined) return hasWaited ? this.#claim(locks) : undefined;
-      if (parts.monotonicMs >= endMs || parts.isClosed) throw error;
+      const { prepared } = commits();
+      if (prepared.withId(id) !== undefined) return undefined;
+      const isFree = prepared.conflictOf(locks) === undefined && !this.#isClaimed(locks);
+      if (isFree) return hasWaited ? this.#claim(locks) : undefined;
+      if (parts.monotonicMs >= endMs || parts.isClosed) {
+        throw commits().checkUnlocked(locks) ?? new ClusterError("KEY_LOCKED", shards.self?.name);
+      }
       await parts.changed(reservationEnded);
     }
   }
 
-  #checkClaims({ reads, writes }: Locks): ClusterError | undefined {
-    const isClaimed = [...reads, ...writes].some((range) => this.#claims.touches(range));
-    return isClaimed ? new ClusterError("KEY_LOCKED", this.#links.shards.self?.name) : undefined;
+  #isClaimed({ reads, writes }: Locks): boolean {
+    return !this.#claims.isEmpty && [...reads, ...writes].some((one) => this.#claims.touches(one));
   }
 
   #claim({ writes }: Locks): () => void {
