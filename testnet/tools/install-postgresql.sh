@@ -37,10 +37,12 @@ jdbc() {
 
 installs=(server psycopg jdbc)
 jobs=()
-for install in "${installs[@]}"; do
-  "$install" &
-  jobs+=($!)
-done
+server &
+jobs+=($!)
+psycopg &
+jobs+=($!)
+jdbc &
+jobs+=($!)
 status=0
 for index in "${!jobs[@]}"; do
   wait "${jobs[$index]}" && continue

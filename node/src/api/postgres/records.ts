@@ -76,7 +76,7 @@ export class Records {
     return rowsFrom({ ...result, columns: withShortNames(result.columns, query.text) });
   }
 
-  /** DuckDB infers no type for `$1` in `total * $1`, so such a query is tried again with numbers. */
+  /** DuckDB infers no type for `$1` in `total * $1`, so the query is tried again with numbers. */
   #run<Value>(query: SqlQuery, ask: (query: SqlQuery) => Promise<Value>): Promise<Value> {
     const withNumbers = (error: unknown): Promise<Value> => {
       if (!(error instanceof SqlError) || error.kind !== "binding") throw error;
