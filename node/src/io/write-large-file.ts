@@ -1,6 +1,6 @@
 import { open } from "node:fs/promises";
 
-/** A sync of more delays every other sync on the disk, and so each put of a node that runs there. */
+/** A larger sync delays all others on the disk, and so each put of a node that runs there. */
 export const unsyncedBytesMax: number = 4 * 1024 * 1024;
 
 /** Writes a file that only its owner can read, and syncs it piece by piece. */
