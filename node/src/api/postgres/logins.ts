@@ -29,11 +29,11 @@ const never = new AbortController().signal;
  */
 export async function logIn(attempt: Attempt, rules: Rules): Promise<(() => void) | undefined> {
   const { user, password, commonName } = attempt;
-  const { auth } = rules.backend.machine;
   assertProtected(attempt, rules);
   await rules.queries.catchUp();
   assertAdmitted(user, rules);
-  const [hash, wasEnabled] = [auth.hashedPasswordOf(user), auth.isEnabled];
+  const before = rules.backend.machine.auth;
+  const [hash, wasEnabled] = [before.hashedPasswordOf(user), before.isEnabled];
   if (wasEnabled && commonName !== user) {
     if (password === undefined) return undefined;
     if (!(await sharedPasswords.isRight(password, hash))) {
@@ -42,6 +42,8 @@ export async function logIn(attempt: Attempt, rules: Rules): Promise<(() => void
   }
   const verify = (): void => {
     assertAdmitted(user, rules);
+    // A state transfer replaces the machine.
+    const { auth } = rules.backend.machine;
     if (!auth.isEnabled || (wasEnabled && auth.hashedPasswordOf(user) === hash)) return;
     const change = wasEnabled ? "the user or its password has changed" : "authentication is now on";
     throw fatal(refusal, `terminating connection because ${change}`).with({
