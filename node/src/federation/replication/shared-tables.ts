@@ -1,5 +1,5 @@
 /** Tables across clusters: the root keeps the definitions, and each home indexes its keys. */
-import { emptyBytes } from "@pyralog/chain/base";
+import { emptyBytes, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { checkRevision, ClusterError, featureLevel } from "#cluster/mvcc";
 import {
@@ -98,6 +98,10 @@ export class SharedTables {
     };
     const served = machine.replicas.routes.servedTo(peer, { range });
     if (served.kind === "refused") throw served.error;
+    // A page's cursor has the value and the key of any entry, so all must be shared with the peer.
+    const prefix = latin1FromBytes(read.prefix);
+    const isShared = served.value.every((replica) => prefix.startsWith(replica.range.from));
+    if (!isShared) return indexPageWire.empty();
     const { revision, compactRevision } = machine;
     const error = checkRevision({ revision, compactRevision, gaps: [] }, range.revision);
     if (error !== undefined) throw error;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import { boundsOf } from "#cluster/tables";
 import { findRecords } from "../../../src/api/etcd/tables/find.ts";
 import { tableMethods, tableService } from "../../../src/api/etcd/tables/service.ts";
 import { aCommand, aTable } from "../../cluster/tables/a-table.ts";
@@ -48,6 +49,7 @@ async function find(site, { n, revision = 0n }) {
 
 const strict = aTable({ isStrict: true });
 const indexed = aTable({ indexes: ["n"] });
+const slash = bytesFromText("/");
 const misfit = { code: "TABLE_MISFIT", message: /the field "n" must be an integer/ };
 const records = ["a", "b", "c", "d", "e", "f"].map((key, at) => `${key}={"n":${at % 2}}`);
 
@@ -200,6 +202,23 @@ describe("a table on a replicated prefix", () => {
         { ...read, ...none },
       );
       await assert.rejects(asked, { code: "REPLICA_NOT_SHARED" });
+    }),
+  );
+
+  it(
+    "scans where the home's index also has keys that are not shared",
+    federated(async ({ c0, c1, share }) => {
+      await share([remote, remote]);
+      await c0.txn({ success: puts(...records) });
+      for (const site of [c0, c1]) await call(site, ["Create", { ...indexed, prefix: slash }]);
+      await build([c0, c1]);
+      const read = { prefix: slash, column: "n", type: "integer", revision: 1, ...boundsOf({}) };
+      const keys = { key: keyOf("a"), rangeEnd: keyOf("z") };
+      const home = { id: "id-c0", name: "c0" };
+      const page = await c1.replicator.tables.readIndex(home, { ...read, ...keys });
+      assert.equal(page.isUsable, false);
+      const found = await find(c1, { n: 1 });
+      assert.deepEqual([found.keys, found.examined], ["b,d,f", 6]);
     }),
   );
 
