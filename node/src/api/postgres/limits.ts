@@ -11,6 +11,9 @@ export const postgresLimits = {
   messageBytesMax: mebibyte,
   /** The text of one Query or Parse message. */
   queryBytesMax: 64 * 1024,
+  /** Of one result, and of a column's name, which is cut. Both are as in PostgreSQL. */
+  columnsMax: 1664,
+  nameBytesMax: 63,
   /** The elements of one array parameter. */
   arrayItemsMax: 10_000,
   /** Per session. */

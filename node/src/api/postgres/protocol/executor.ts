@@ -1,5 +1,6 @@
 /** Describes and executes the commands of one session that has logged in. */
-import { assert } from "@pyralog/chain/base";
+import { assert, hexFromBytes } from "@pyralog/chain/base";
+import { sha256 } from "@pyralog/chain/crypto";
 import { PostgresError, type Condition } from "../postgres-error.ts";
 import type { Channel } from "./channel.ts";
 import type { Command, Select, SessionCommand, TransactionCommand } from "./commands.ts";
@@ -47,8 +48,8 @@ export class Executor {
     assert(input.kind === "description", "a statement is described");
     statement.oids = input.description.oids;
     if (command.kind === "declare") return undefined;
-    statement.columns = input.description.columns;
-    return statement.columns;
+    statement.shape = shapeOf(input.description.columns);
+    return input.description.columns;
   }
 
   // Runs the portal's query, since only its records tell the columns of `records()`.
@@ -113,8 +114,8 @@ export class Executor {
     const query = this.#queryOf(command, statement);
     const input = yield { kind: "execute", query, arguments: portal.arguments };
     assert(input.kind === "rows", "a query is answered with rows");
-    statement.columns ??= input.rows.columns;
-    assertSameColumns(statement.columns, input.rows.columns);
+    const shape = shapeOf(input.rows.columns);
+    if ((statement.shape ??= shape) !== shape) throw shapeChanged();
     for (const text of input.rows.warnings) this.#warn("warning", text);
     portal.rows = input.rows;
     return input.rows;
@@ -211,12 +212,14 @@ export function assertFormats(formats: Formats, count: number): void {
   throw new PostgresError("protocolViolation", message);
 }
 
+function shapeOf(columns: readonly Column[]): string {
+  const text = JSON.stringify(columns.map(({ name, oid }) => [name, oid]));
+  return hexFromBytes(sha256(Buffer.from(text)));
+}
+
 /** PostgreSQL's words, on which drivers prepare the statement again. */
-function assertSameColumns(told: readonly Column[], now: readonly Column[]): void {
-  const isSame = ({ name, oid }: Column, index: number): boolean =>
-    name === now[index]?.name && oid === now[index].oid;
-  if (told.length === now.length && told.every(isSame)) return;
-  throw new PostgresError("featureNotSupported", "cached plan must not change result type").with({
+function shapeChanged(): PostgresError {
+  return new PostgresError("featureNotSupported", "cached plan must not change result type").with({
     hint: "Prepare the statement again. A table's columns, unlike those of records(), are stable.",
     routine: "RevalidateCachedQuery",
   });

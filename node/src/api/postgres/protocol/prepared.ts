@@ -2,15 +2,15 @@
 import { postgresLimits as limits } from "../limits.ts";
 import { PostgresError } from "../postgres-error.ts";
 import type { Command } from "./commands.ts";
-import type { Arguments, Column, Rows } from "./effects.ts";
+import type { Arguments, Rows } from "./effects.ts";
 
 export interface Statement {
   readonly command: Command;
   readonly bytes: number;
   /** Replaced by the engine's types once the client has been told them. */
   oids: readonly number[];
-  /** As the client was first told them. It may decode every later result by these. */
-  columns?: readonly Column[];
+  /** A digest of the columns that the client was first told, by which it may decode each result. */
+  shape?: string;
 }
 
 export interface Portal {
