@@ -35,6 +35,8 @@ export interface Snapshot {
   markOf(prefix: number): Mark;
   /** Ranges with at least the keys that differ between the mark's snapshot and this one. */
   changedSince(prefix: number, mark: Mark): AsyncIterable<KeyRange>;
+  /** From now on, a compaction past the revision fails the reads instead of waiting for them. */
+  allowCompaction(): void;
   close(): void;
 }
 

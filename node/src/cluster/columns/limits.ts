@@ -6,6 +6,8 @@ export const tableLimits = {
   columnsMax: 500,
   /** Over all tables that hold one key, since a write updates each. */
   indexesMax: 16,
+  /** Likewise, since a write is checked against each. */
+  strictTablesMax: 4,
   /** For a table or a column, as in PostgreSQL. */
   nameBytesMax: 63,
   prefixBytesMax: 1024,
@@ -18,4 +20,6 @@ export const tableLimits = {
   batchKeysMax: 512,
   batchBytesMax: 192 * 1024,
   conditionsMax: 32,
+  /** For this long a search delays the removal of compacted versions that it reads. */
+  findRetainsMsMax: 30_000,
 } as const;

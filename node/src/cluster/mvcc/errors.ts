@@ -250,7 +250,7 @@ const refusals = {
   TABLE_EXISTS: refusal(failedPrecondition, "table: a table has this name already"),
   TABLE_CHANGED: refusal(grpcStatus.aborted, "table: the definition changed meanwhile; try again"),
   TABLE_MISFIT: refusal(invalidArgument, "table: the value does not fit a strict table"),
-  TABLES_TOO_MANY: refusal(resourceExhausted, "table: too many tables or columns; drop some"),
+  TABLES_TOO_MANY: refusal(resourceExhausted, "table: too many tables or indexes; drop some"),
 
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),
   ID_COUNT_INVALID: refusal(invalidArgument, "invalid count of ids"),

@@ -179,7 +179,7 @@ const changesPerStep = 256;
 
 /**
  * Reads whole ranges at one revision, in pages, without the count that each Range would make.
- * Compactions remove nothing that it sees until it is closed.
+ * Compactions remove nothing that it sees until it is closed, or calls `allowCompaction`.
  */
 class Scan {
   readonly revision: number;
@@ -201,6 +201,19 @@ class Scan {
     this.#isReplaced = options.isReplaced;
   }
 
+  /** From now on, a compaction past its revision ends the scan instead of waiting for it. */
+  allowCompaction(): void {
+    this.#pin.compactRevision = Infinity;
+  }
+
+  /** @throws ClusterError if versions that it sees may have been removed */
+  assertRetained(): void {
+    const isPast = this.revision < this.#versions.compactRevision;
+    if (isPast && this.#pin.compactRevision === Infinity) {
+      throw new ClusterError("REVISION_COMPACTED");
+    }
+  }
+
   /** @yields encoded RangeResponses with records only; some may be empty @throws ClusterError */
   *pages(range: KeyRange, recordsMax: number = pageKeys): Generator<Uint8Array, void> {
     const before = { main: this.revision + 1, sub: 0 };
@@ -208,6 +221,7 @@ class Scan {
     for (let { from } = range, isDone = false; !isDone;) {
       if (this.#isReplaced()) throw new ClusterError("STATE_REPLACED");
       assertKept(this.#pin, [{ from, to: range.to }]);
+      this.assertRetained();
       writer.clear();
       const last = this.#fill(writer, { range: { from, to: range.to }, before, recordsMax });
       isDone = last === undefined;

@@ -166,16 +166,23 @@ function isSame(one: etcd.Table | undefined, other: etcd.Table | undefined): boo
 }
 
 function checkLimits(tables: readonly etcd.Table[]): Refusal {
-  const { tablesMax, catalogBytesMax, indexesMax } = tableLimits;
+  const { tablesMax, catalogBytesMax, indexesMax, strictTablesMax } = tableLimits;
   if (tables.length > tablesMax) return tooMany(`${tablesMax} tables`);
   if (etcd.tableCatalogWire.encode({ tables }).length > catalogBytesMax) {
     return tooMany(`${catalogBytesMax} bytes of definitions`);
   }
   const shared = new Map(tables.flatMap(indexNamesOf).map((name) => [nameOf(name), name]));
-  const indexes = [...shared.values()].map(({ prefix }) => ({ prefix: latin1FromBytes(prefix) }));
-  const byPrefix = new PrefixMap(indexes);
-  const isCrowded = indexes.some(({ prefix }) => byPrefix.holding(prefix).length > indexesMax);
-  return isCrowded ? tooMany(`${indexesMax} indexes over one key`) : undefined;
+  if (mostOverOneKey([...shared.values()]) > indexesMax) {
+    return tooMany(`${indexesMax} indexes over one key`);
+  }
+  const isCrowded = mostOverOneKey(tables.filter(({ isStrict }) => isStrict)) > strictTablesMax;
+  return isCrowded ? tooMany(`${strictTablesMax} strict tables over one key`) : undefined;
+}
+
+function mostOverOneKey(items: readonly Pick<etcd.Table, "prefix">[]): number {
+  const named = items.map(({ prefix }) => ({ prefix: latin1FromBytes(prefix) }));
+  const byPrefix = new PrefixMap(named);
+  return named.reduce((most, { prefix }) => Math.max(most, byPrefix.holding(prefix).length), 0);
 }
 
 function tooMany(limit: string): ClusterError {

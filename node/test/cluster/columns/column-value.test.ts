@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import fc from "fast-check";
 import { describe, it } from "mocha";
 import { parseColumnType, RecordFields, sortKeyFromLiteral, valueFromJson } from "#cluster/columns";
@@ -95,6 +96,23 @@ describe("a field", () => {
       assert.ok(!read(value));
       assert.equal(fields.get("a"), undefined);
     }
+  });
+});
+
+describe("a record of many fields", () => {
+  it("has each name decoded a few times, however many columns ask", () => {
+    const names = Array.from({ length: 1000 }, (_, at) => `é${at}`);
+    const fields = new RecordFields();
+    const text = `{${names.map((name, at) => `"${name}":${at}`).join()},"\\u00e90":-1}`;
+    assert.ok(fields.read(spanOf(Buffer.from(text))));
+    const parse = mock.method(JSON, "parse");
+    const found = [...names.toReversed(), "other"].map((name) => fields.get(name));
+    const decoded = parse.mock.callCount();
+    parse.mock.restore();
+    assert.deepEqual(found.slice(-4), ["2", "1", "-1", undefined]);
+    assert.ok(decoded < 3 * names.length);
+    fields.read(spanOf(Buffer.from('{"other":1}')));
+    assert.deepEqual([fields.get("other"), fields.get("é1")], ["1", undefined]);
   });
 });
 

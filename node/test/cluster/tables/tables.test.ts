@@ -53,6 +53,7 @@ describe("a table's definition", () => {
       const tables = Array.from({ length }, (_, at) => aTable({ ...fields, name: `t${at}` }));
       return cluster.tell(aCommand({ copy: { tables } }));
     };
+    assert.equal(copy(5, { isStrict: true }), "TABLES_TOO_MANY");
     assert.equal(copy(1001, {}), "TABLES_TOO_MANY");
     assert.equal(copy(600, { prefix: "p".repeat(1000) }), "TABLES_TOO_MANY");
   });

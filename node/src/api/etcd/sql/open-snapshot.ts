@@ -67,6 +67,7 @@ export async function openSnapshot(handler: ClusterHandler, asked: Asked): Promi
     revisions: samples.map(({ home }) => ({ shard: home.name, revision: revisionAt(home) })),
     ...recordsOf(handler, { pieces, revisionAt, scan, caller }),
     ...changesOf(handler, { pieces, revisionAt, scan }),
+    allowCompaction: () => scan.allowCompaction(),
     close: scan.close,
   };
 }
@@ -105,7 +106,10 @@ function recordsOf(
           range,
           revision,
         });
-        yield* pages ?? [undefined];
+        for await (const page of pages ?? [undefined]) {
+          if (home.id === "") scan.assertRetained();
+          yield page;
+        }
       }
     },
   };

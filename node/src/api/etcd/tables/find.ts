@@ -3,7 +3,7 @@ import { setImmediate } from "node:timers/promises";
 import { latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import type { Caller } from "#api/grpc";
-import { RecordFields } from "#cluster/columns";
+import { RecordFields, tableLimits } from "#cluster/columns";
 import { ClusterError, spanOf } from "#cluster/mvcc";
 import { columnsOf, invalid, misfitOf } from "#cluster/tables";
 import type { Snapshot } from "#sql";
@@ -35,6 +35,8 @@ export async function* findRecords(
   if (request.revision < 0n) throw invalid("a revision is a positive number");
   const revisions = request.revision === 0n ? [] : [{ shard: "", revision: request.revision }];
   const snapshot = await openSnapshot(handler, { prefixes: [table.prefix], revisions, caller });
+  // The client sets the pace, and may stop reading.
+  const timer = setTimeout(() => snapshot.allowCompaction(), tableLimits.findRetainsMsMax).unref();
   try {
     const header = handler.header(Number(snapshot.revisions[0]?.revision));
     const pick = pickerOf({ table, request, conditions });
@@ -53,6 +55,7 @@ export async function* findRecords(
     }
     yield page;
   } finally {
+    clearTimeout(timer);
     snapshot.close();
   }
 }

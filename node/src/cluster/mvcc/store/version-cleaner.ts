@@ -7,8 +7,8 @@ import type { VersionStorage } from "../version-storage.ts";
 
 /** A read in progress. */
 export interface Pin {
-  /** The compacted revision at its beginning. */
-  readonly compactRevision: number;
+  /** The compacted revision at its beginning; infinite once it lets compactions pass. */
+  compactRevision: number;
   /** The ranges that were purged since. A read of them must fail. */
   readonly purged: KeyRange[];
   readonly release: () => void;
