@@ -26,7 +26,10 @@ export function createAcross({ machine, ...parts }: Parts): CrossClusterState {
       return (
         leasesOf({ txn }).length > 0 ||
         [...touchedKeys({ txn })].some(
-          (range) => !shards.owns(range) || commits.holds.touches(range) || commits.lockOf(range),
+          (range) =>
+            !shards.owns(range) ||
+            commits.holds.touches(range) ||
+            commits.lockOf(range) !== undefined,
         )
       );
     },

@@ -19,7 +19,7 @@ export const chainPartWire = message("pyralog.shards.ChainPart", {
   txn: bytes(2),
 });
 
-export interface ChainHost {
+interface ChainHost {
   readonly host: ShardHost;
   readonly holds: ChainHolds;
 }

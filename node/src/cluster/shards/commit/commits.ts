@@ -236,7 +236,7 @@ export class Commits implements ShardPart {
       if (part.isChains) continue;
       const replica = replicas.routes.overlapping(range).find(({ isServing }) => !isServing);
       if (replica !== undefined) {
-        const detail = `other clusters write ${describePrefix(replica)}; leave it out of transactions across shards`;
+        const detail = `other clusters write ${describePrefix(replica)}; use its keys separately`;
         return new ClusterError("REPLICA_SPANS_HOMES", detail);
       }
       const error = across.lockOf(range);

@@ -65,7 +65,7 @@ export class SplitTxn {
     this.#root = yield* this.#node(txn);
   }
 
-  /** Whether the client's response has, or before the decision may have, anything from the shard. */
+  /** Whether the client's response has anything from the shard; without a decision, if it may. */
   needsResponse(shard: string, decision?: Decision): boolean {
     const { pieces } = this.#partOf(shard);
     const asking = pieces.filter(({ operation }) => operation.requestPut?.prevKv !== false);

@@ -69,4 +69,3 @@ export const verdictWire = message("pyralog.shards.TxnVerdict", {
   /** For each piece, the sub-revision of its first write. */
   subs: uint32s(2),
 });
-export type Verdict = MessageValue<typeof verdictWire>;

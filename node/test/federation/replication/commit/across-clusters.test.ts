@@ -34,7 +34,7 @@ function chained(test) {
       );
     const values = async (...names) =>
       (await Promise.all(names.map((one) => c0.get(one)))).map(recordOf);
-    await test({ ...federation, block, partOf, vote, ended, values });
+    await test(Object.assign(federation, { block, partOf, vote, ended, values }));
   });
 }
 
@@ -79,7 +79,7 @@ describe("a cross-cluster transaction on several shards", () => {
         aPart(2 + at, { compare: [isEqual(`/p/${name}`, "2")], success: [put(`${name}=3`)] }),
       );
       await block({ outcomes: [anOutcome(1, true)], parts });
-      await until(() => partOf(2).isYes && partOf(3).isYes);
+      await until(() => [2, 3].every((id) => partOf(id).isYes === true));
     }),
   );
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { bytesFromText, createPrng } from "@pyralog/chain/base";
+import { bytesFromText, createPrng, type Prng } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import fc from "fast-check";
 import { Site } from "../a-federation.ts";
@@ -7,8 +7,14 @@ import { administer, del, get, keysOf, put, threeShards } from "./three-shards.t
 
 const names = ["a", "b", "b1", "c", "d", "d1", "e", "f", "g"];
 
+interface Drawing {
+  readonly prng: Prng;
+  readonly revisions: readonly bigint[];
+  readonly isReadOnly: boolean;
+}
+
 /** Draws the same request for two stores. `revisions` are those of the writes so far. */
-function drawTxn({ prng, revisions, isReadOnly }, depth = 0) {
+function drawTxn({ prng, revisions, isReadOnly }: Drawing, depth = 0) {
   const pick = (list) => list[prng.below(list.length)];
   const some = (max, draw) => Array.from({ length: prng.below(max + 1) }, draw);
   const keys = () => (prng.chance(1, 2) ? pick(names) : `${pick(names)}-${pick([...names, "h"])}`);
@@ -76,7 +82,7 @@ class Store {
     const positionOf = (revision) => this.revisions.findLastIndex((one) => one <= revision);
     return JSON.parse(
       JSON.stringify(value, (name, field) => {
-        if (name === "header") return field && positionOf(field.revision);
+        if (name === "header") return field === undefined ? field : positionOf(field.revision);
         if (name.endsWith("Revision")) return this.revisions.indexOf(field);
         if (field instanceof Uint8Array) return String.fromCodePoint(...field);
         return typeof field === "bigint" ? String(field) : field;
@@ -86,8 +92,13 @@ class Store {
 
   send(site, seed) {
     const prng = createPrng(seed);
-    const txn = drawTxn({ prng, revisions: this.revisions, isReadOnly: prng.chance(1, 3) });
-    const { requestDeleteRange, requestRange } = (prng.chance(1, 2) && txn.success[0]) || {};
+    const txn: etcd.TxnRequest = drawTxn({
+      prng,
+      revisions: this.revisions,
+      isReadOnly: prng.chance(1, 3),
+    });
+    const { requestDeleteRange, requestRange } =
+      (prng.chance(1, 2) ? txn.success[0] : undefined) ?? {};
     const alone =
       (requestDeleteRange && site.deleteRange(requestDeleteRange)) ??
       (requestRange && site.range(requestRange));

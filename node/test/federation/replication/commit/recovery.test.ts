@@ -24,7 +24,7 @@ function intercept({ backend }, seen) {
 
 /** c2 commits b and d, and is cut off before c1 learns of it. */
 async function commitUnheard({ c2, isolate }) {
-  intercept(c2, ({ decide }) => decide && isolate(c2));
+  intercept(c2, ({ decide }) => decide !== undefined && isolate(c2));
   return await c2.txn(both);
 }
 
@@ -136,7 +136,7 @@ describe("a transaction across shards", () => {
     "keeps its decider from an ordinary removal until all have its decision",
     threeShards(async ({ c0, c1, c2, network }) => {
       const cut = () => network.cut((one, other) => one === "id-c1" && other === "id-c2");
-      intercept(c2, ({ decide }) => decide && cut());
+      intercept(c2, ({ decide }) => decide !== undefined && cut());
       await c2.txn(both);
       await administer(c0, { action: "move", shard: "c0", prefix: bytesFromText("/p/d") });
       const remove = () => administer(c0, { action: "remove", shard: "c2" });

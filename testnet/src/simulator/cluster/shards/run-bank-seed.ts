@@ -173,7 +173,8 @@ function described(site: Site): string {
   const { shards, replicas } = site.member(name).machine;
   const { map, unheard } = replicas.routes.shards.state;
   const move = map.move && `move ${map.move.number} from ${map.move.from} to ${map.move.to}`;
-  const commits = `prepared ${shards.commits.prepared.size} decided ${shards.commits.decisions.slots.length}`;
+  const { prepared, decisions } = shards.commits;
+  const commits = `prepared ${prepared.size} decided ${decisions.slots.length}`;
   return `${name}: map ${map.version} ${move ?? ""} ${commits} unheard ${unheard.join()}`;
 }
 

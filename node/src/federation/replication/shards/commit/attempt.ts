@@ -69,7 +69,9 @@ export class Attempt {
       if (isAborted) for (const shard of others) this.#finishSoon(shard, undefined);
       throw error;
     }
-    const asked = this.#shards.filter((shard) => this.#given.plan.needsResponse?.(shard, decision));
+    const asked = this.#shards.filter(
+      (shard) => this.#given.plan.needsResponse?.(shard, decision) === true,
+    );
     for (const shard of others) if (!asked.includes(shard)) this.#finishSoon(shard, decision);
     const missing = asked.filter((shard) => !this.#responses.has(shard));
     if (missing.length > 0) await all(missing.map((shard) => this.#finish(shard, decision)));
@@ -89,9 +91,8 @@ export class Attempt {
     const { links, id, plan, endMs } = this.#given;
     const shard = this.#decider;
     const command = { decide: { id, part: this.#partOf(shard), votes: [...this.#votes.values()] } };
-    const respond = plan.needsResponse?.(shard)
-      ? { part: undefined, decision: undefined }
-      : undefined;
+    const respond =
+      plan.needsResponse?.(shard) === true ? { part: undefined, decision: undefined } : undefined;
     const waitMs = this.#waitMs(shard === this.#shards.at(-1));
     const asked = { shard, command, waitMs, respond, endMs };
     const result = await resultOf(links, asked).catch((error: unknown) => {

@@ -99,7 +99,7 @@ export class Recovery {
         ? { finishes: inquiries.map((one) => ({ ...one, decision: undefined, isLost: true })) }
         : await ask(links, { shard: decider, command: { inquiries } });
     const lost = finishes.filter(
-      (one) => one.isLost && this.#commits.prepared.get(one.reservation),
+      (one) => one.isLost && this.#commits.prepared.get(one.reservation) !== undefined,
     );
     await this.#command({ finishes });
     if (lost.length === 0) return;
