@@ -1,6 +1,6 @@
 /**
- * Applies a new shard map. Moves are in `cluster/shards`, except those from before unification: such
- * a move is a replica in remote mode between two shards, for as long as the map names it.
+ * Applies a new shard map. Moves are in `cluster/shards`, except those from before unification.
+ * Such a move is a replica in remote mode between two shards, for as long as the map names it.
  */
 import { emptyBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";

@@ -57,7 +57,7 @@ async function watch(resource, resourceVersion) {
   return events;
 }
 
-/** Creates, patches and deletes each object in turn. Resolves with the events that it has caused. */
+/** Creates, patches and deletes each object in turn. Resolves with the events that it caused. */
 async function change(resource, isOver) {
   const [caused, existing] = [[], new Map()];
   for (let turn = 0; !isOver(); turn++) {

@@ -68,7 +68,7 @@ export const moveCommandWire = message("pyralog.cluster.MoveCommand", {
   number: safeUint64(1),
   /** On the target. */
   copy: optional(2, versionBatchWire),
-  /** On the source: stops serving the range, unless it has locked keys. Otherwise `pause` applies. */
+  /** On the source: stops serving the range. If it has locked keys, `pause` applies instead. */
   release: bool(3),
   pause: bool(4),
   resume: bool(5),
