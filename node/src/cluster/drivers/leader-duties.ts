@@ -8,7 +8,6 @@ import { IndexBuilder } from "./index-builder.ts";
 import { clusterLimits } from "./limits.ts";
 import { LogReservations } from "./log-reservations.ts";
 import type { Answer } from "./proposals.ts";
-import { hasMoreKeys } from "./upkeep/long-revocation.ts";
 import type { Asked } from "./peer-requests.ts";
 import type { SavedState } from "./saved-state.ts";
 
@@ -108,20 +107,13 @@ export class LeaderDuties {
   #end(id: bigint): Promise<Answer> {
     const begun = this.#ending.get(id);
     if (begun !== undefined) return begun;
-    const ending = this.#revoke(id).finally(() => {
+    // A revocation and a new grant of the same id may be ahead of this entry in the log.
+    const decidedAt = this.#state.machine.appliedIndex;
+    const ending = this.#group.order({ leaseRevoke: { id }, decidedAt }).finally(() => {
       this.#ending.delete(id);
     });
     this.#ending.set(id, ending);
     return ending;
-  }
-
-  async #revoke(id: bigint): Promise<Answer> {
-    // A revocation and a new grant of the same id may be ahead of these entries in the log.
-    const decidedAt = this.#state.machine.appliedIndex;
-    for (;;) {
-      const answer = await this.#group.order({ leaseRevoke: { id }, decidedAt });
-      if (!hasMoreKeys(answer)) return answer;
-    }
   }
 
   /** Proposes without waiting; after a failure, a later tick tries again. */

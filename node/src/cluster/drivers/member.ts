@@ -38,7 +38,6 @@ import { OwnPresence, type Presence } from "./membership/presence.ts";
 import type { Answer } from "./proposals.ts";
 import { PeerRequests, type Asked } from "./peer-requests.ts";
 import { DamageWatch } from "./upkeep/damage-watch.ts";
-import { hasMoreKeys, untilRevoked } from "./upkeep/long-revocation.ts";
 import { Pacing } from "./upkeep/pacing.ts";
 import { Reclaimer } from "./upkeep/reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
@@ -234,9 +233,8 @@ export class ClusterMember implements ClusterBackend {
       this.#state.partitions.isWhole
         ? this.#group.propose(request)
         : this.#proposeToPartition(request);
-    const first = await propose();
-    const answer = isHeld(first) ? await this.#held.again(request, propose) : first;
-    return hasMoreKeys(answer) ? untilRevoked(this, request.leaseRevoke?.id ?? 0n) : answer;
+    const answer = await propose();
+    return isHeld(answer) ? this.#held.again(request, propose) : answer;
   }
 
   /** Enables cross-cluster transactions. */

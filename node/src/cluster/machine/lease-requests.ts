@@ -1,21 +1,12 @@
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import {
-  ClusterError,
-  deleteKey,
-  featureLevel,
-  keysPerStep,
-  requestLimits,
-  type Answer,
-  type Keyspace,
-} from "#cluster/mvcc";
+import { ClusterError, deleteKey, keysPerStep, type Answer, type Keyspace } from "#cluster/mvcc";
 import type { ShardMachine } from "#cluster/shards";
 import type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 
 type Request = etcd.InternalRaftRequest;
 
 interface Neighbours {
-  readonly features: { readonly level: number };
   readonly across: Pick<CrossClusterState, "isHeld">;
   readonly shards: Pick<ShardMachine, "leases">;
 }
@@ -43,13 +34,12 @@ export class LeaseRequests {
   }
 
   /**
-   * Deletes the lease's keys, up to a limit, in one revision; locked keys are deleted once
-   * unlocked. The expiry of a lease that other shards have is only recorded, for a two-phase commit
-   * to follow.
+   * Deletes the lease's keys in one revision; locked keys are deleted once unlocked. The expiry of
+   * a lease that other shards have is only recorded, for a two-phase commit to follow.
    * @yields between batches of keys
    */
   *revoke(id: bigint, request: Request): Work<Result<Answer, ClusterError>> {
-    const { leases } = this.#keyspace;
+    const { leases, versions } = this.#keyspace;
     const lease = leases.get(id);
     if (lease === undefined || this.#isGrantedSince(id, request)) {
       return refused(new ClusterError("LEASE_NOT_FOUND"));
@@ -63,33 +53,15 @@ export class LeaseRequests {
     }
     const error = this.#machine.shards.leases.checkSettled(id);
     if (error !== undefined) return refused(error);
-    const hasMore = yield* this.#deleteKeys(id);
-    if (hasMore) leases.revokeInPart(lease);
-    else leases.revoke(id);
-    return ok({
-      kind: "leaseRevoke",
-      response: { header: undefined },
-      ...(hasMore && { hasMore }),
-    });
-  }
-
-  /**
-   * Returns whether the limit has left keys.
-   * @yields between batches of keys
-   */
-  *#deleteKeys(id: bigint): Work<boolean> {
-    const { leases, versions } = this.#keyspace;
-    const isLimited = this.#machine.features.level >= featureLevel.recovery;
-    let [count, left] = [0, isLimited ? requestLimits.revokedKeysMax : Infinity];
+    let count = 0;
     for (const key of leases.keysOf(id)) {
       if (++count % keysPerStep === 0) yield;
       const history = versions.history(key);
       const isFree = !this.#machine.across.isHeld(key);
-      if (history === undefined || !isFree) continue;
-      if (left-- === 0) return true;
-      deleteKey(this.#keyspace, history);
+      if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
     }
-    return false;
+    leases.revoke(id);
+    return ok({ kind: "leaseRevoke", response: { header: undefined } });
   }
 
   #grant(request: etcd.LeaseGrantRequest, index: number): Result<Answer, ClusterError> {

@@ -12,8 +12,8 @@ export const requestLimits = {
   requestBytesMax: 1_572_864,
   responseBytesMax: 1024 * 1024 * 1024,
   /** A range that is not sorted by key is sorted in memory; by value, with its values. */
-  sortedKeysMax: 500_000,
-  sortedValueBytesMax: 128 * 1024 * 1024,
+  sortedKeysMax: 10_000_000,
+  sortedValueBytesMax: 1024 * 1024 * 1024,
   ...revisionLimits,
   /** For a user or role name, a grant's prefix, a split key and a peer URL. etcd has none. */
   nameBytesMax: 4096,
@@ -21,8 +21,6 @@ export const requestLimits = {
   authRecordBytesMax: 4 * 1024 * 1024,
   /** Leases stay in memory, unlike their keys. etcd has no limit. */
   leasesMax: 1_000_000,
-  /** From feature level 2, a lease with more keys loses them in several revisions. */
-  revokedKeysMax: 10_000,
 } as const;
 
 /** Checks the names that a request would store. A longer name that exists can still be removed. */

@@ -158,10 +158,9 @@ function termOf(leading: Leading, { lease, nowMs }: Timed): Term {
   });
 }
 
-function begin(leading: Leading, { lease, nowMs }: Timed): Term {
-  const { id, ttl, remainingTtl, isRevoked = false } = lease;
+function begin(leading: Leading, { lease: { id, ttl, remainingTtl }, nowMs }: Timed): Term {
   end(leading, id);
-  const endMs = isRevoked ? 0 : nowMs + (remainingTtl > 0 ? remainingTtl : ttl) * 1000;
+  const endMs = nowMs + (remainingTtl > 0 ? remainingTtl : ttl) * 1000;
   const term = { id, endMs, checkpointMs: nextCheckpointMs(endMs, nowMs), isCheckpointed: false };
   leading.terms.set(id, term);
   leading.ends.add(term, endMs);

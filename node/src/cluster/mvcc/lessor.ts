@@ -21,8 +21,6 @@ export interface Lease {
   readonly remainingTtl: number;
   /** The log index of the grant, which tells apart leases that had the same id; zero if unknown. */
   readonly grantedAt: number;
-  /** Set once it has lost some of its keys. It counts as expired, and so loses the others. */
-  readonly isRevoked?: boolean;
   /** Set if keys on several shards may have it. */
   readonly sharing?: Sharing | undefined;
 }
@@ -47,7 +45,7 @@ export function sharingOf({ sharing }: Lease): Sharing {
 const ttlMax = 9_000_000_000n;
 const prefix = "lease/";
 
-/** etcd's leasepb.Lease, plus `grantedAt` and, from feature level 2, `Sharing` and `isRevoked`. */
+/** etcd's leasepb.Lease, plus `grantedAt` and, from feature level 2, `Sharing`. */
 const leaseWire = message("leasepb.Lease", {
   id: int64(1),
   ttl: int64(2),
@@ -56,7 +54,6 @@ const leaseWire = message("leasepb.Lease", {
   home: string(101),
   guests: strings(102),
   isExpired: bool(103),
-  isRevoked: bool(104),
 });
 
 /** In the map, `kKEY` holds the id of the key's lease, and `lID/KEY` lists the lease's keys. */
@@ -78,14 +75,8 @@ export function endedLeaseNote(id: bigint): readonly [Uint8Array, Uint8Array] {
 
 /** A shard's lease, or its copy, as an unsharded cluster with a log of its own stores it. */
 export function unsharedLease(encoded: Uint8Array): Uint8Array {
-  const { id, ttl, remainingTtl, isExpired, isRevoked } = leaseWire.decode(encoded);
-  return leaseWire.encode({
-    ...leaseWire.empty(),
-    id,
-    ttl: isExpired ? 1n : ttl,
-    remainingTtl,
-    isRevoked,
-  });
+  const { id, ttl, remainingTtl, isExpired } = leaseWire.decode(encoded);
+  return leaseWire.encode({ ...leaseWire.empty(), id, ttl: isExpired ? 1n : ttl, remainingTtl });
 }
 
 export class Lessor {
@@ -113,9 +104,8 @@ export class Lessor {
     this.#ttlMin = options.ttlMin;
     this.#level = options.level;
     this.#store.divert(prefix, (encoded) => {
-      const { id, ttl, remainingTtl, grantedAt, isRevoked, ...sharing } = leaseWire.decode(encoded);
-      const times = { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl), grantedAt };
-      const lease = isRevoked ? { ...times, isRevoked } : times;
+      const { id, ttl, remainingTtl, grantedAt, ...sharing } = leaseWire.decode(encoded);
+      const lease = { id, ttl: Number(ttl), remainingTtl: Number(remainingTtl), grantedAt };
       this.#keep(isShared(sharing) ? { ...lease, sharing } : lease);
     });
     this.#checkForKeys();
@@ -238,12 +228,6 @@ export class Lessor {
     return undefined;
   }
 
-  /** Some of the lease's keys are deleted, and later entries delete the rest. */
-  revokeInPart(lease: Lease): void {
-    this.#save({ ...lease, isRevoked: true });
-    for (const changed of this.#observers) changed(lease.id);
-  }
-
   /** The lease's keys are already deleted, except those that a cross-cluster transaction locks. */
   revoke(id: bigint): void {
     this.#leases.delete(id);
@@ -295,7 +279,6 @@ export class Lessor {
     const encoded = leaseWire.encode({
       ...lease,
       ...sharingOf(lease),
-      isRevoked: lease.isRevoked === true,
       ttl: BigInt(ttl),
       remainingTtl: BigInt(remainingTtl),
     });

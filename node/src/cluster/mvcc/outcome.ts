@@ -28,12 +28,7 @@ export type Answer =
   | DeferredAnswer<"txn", etcd.TxnResponse>
   | { readonly kind: "compaction"; readonly response: etcd.CompactionResponse }
   | { readonly kind: "leaseGrant"; readonly response: etcd.LeaseGrantResponse }
-  | {
-      readonly kind: "leaseRevoke";
-      readonly response: etcd.LeaseRevokeResponse;
-      /** The lease has more keys, which later entries delete. */
-      readonly hasMore?: boolean;
-    }
+  | { readonly kind: "leaseRevoke"; readonly response: etcd.LeaseRevokeResponse }
   | { readonly kind: "leaseCheckpoint" }
   | { readonly kind: "alarm"; readonly response: etcd.AlarmResponse }
   | { readonly kind: "auth"; readonly response: AuthResponse }

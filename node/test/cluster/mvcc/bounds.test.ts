@@ -43,11 +43,11 @@ describe("a watch on a long revision", () => {
   });
 });
 
-describe("values past limits that are lowered a thousandfold", () => {
+describe("values past limits that are lowered", () => {
   const [requests, revisions] = [{ ...requestLimits }, { ...revisionLimits }];
   before(() => {
-    requestLimits.sortedValueBytesMax /= 1000;
-    revisionLimits.revisionEventBytesMax /= 1000;
+    requestLimits.sortedValueBytesMax /= 8000;
+    revisionLimits.revisionEventBytesMax /= 8000;
   });
   after(() => {
     Object.assign(requestLimits, requests);

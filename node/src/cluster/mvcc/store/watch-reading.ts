@@ -17,8 +17,8 @@ export type WatchBatch =
 
 /** The events of one revision for one watch, which go into one response. */
 export const revisionLimits = {
-  revisionEventsMax: 250_000,
-  revisionEventBytesMax: 134_217_728,
+  revisionEventsMax: 10_000_000,
+  revisionEventBytesMax: 1_073_741_824,
 } as const;
 
 /** Versions of any key that one `take` examines: a few milliseconds of work. */
