@@ -1,4 +1,4 @@
-/** Calls to other clusters: one stream to each, opened on demand, with any number in flight. */
+/** Calls to other clusters: a stream to each, opened on demand, and more for many watches. */
 import { ClusterError, storedRules } from "#cluster/mvcc";
 import { LinkError, type ClusterStream } from "#ports";
 import { linkLimits } from "./limits.ts";
@@ -15,11 +15,22 @@ interface Asked {
   readonly cluster: string;
   readonly call: Partial<Call>;
   readonly timeoutMs: number;
+  /** The number of a `Lane`; by default the first. */
+  readonly lane?: number | undefined;
+}
+
+/** Room on one of a cluster's streams for the polls of a watch. Its calls reach the same member. */
+export interface Lane {
+  readonly number: number;
+  /** May be called again. */
+  readonly release: () => void;
 }
 
 export class Calls {
   readonly #parts: Parts;
   readonly #connections = new Map<string, Promise<Connection>>();
+  /** By cluster, and then by lane. */
+  readonly #polls = new Map<string, Set<Lane>[]>();
   #number = 0;
 
   constructor(parts: Parts) {
@@ -30,9 +41,9 @@ export class Calls {
    * @throws ClusterError that the peer refused with
    * @throws LinkError `STREAM_CLOSED` if the call may have arrived; any other if it was not sent
    */
-  async call({ cluster, call, timeoutMs }: Asked): Promise<Uint8Array> {
+  async call({ cluster, call, timeoutMs, lane = 0 }: Asked): Promise<Uint8Array> {
     const endMs = this.#parts.monotonicMs + timeoutMs;
-    const connection = await this.#parts.within(timeoutMs, this.#connect(cluster));
+    const connection = await this.#parts.within(timeoutMs, this.#connect(cluster, lane));
     if (connection === undefined) throw new LinkError({ code: "CLUSTER_UNREACHABLE" });
     const { stream, waiting } = connection;
     if (waiting.size >= linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
@@ -57,20 +68,33 @@ export class Calls {
     }
   }
 
+  /** A poll stays in flight for seconds, so watches must not take the room of other calls. */
+  takeLane(cluster: string): Lane {
+    const lanes = this.#polls.get(cluster) ?? [];
+    this.#polls.set(cluster, lanes);
+    const free = lanes.findIndex(({ size }) => size < linkLimits.pollsPerStream);
+    const number = free < 0 ? lanes.length : free;
+    const taken = (lanes[number] ??= new Set());
+    const lane: Lane = { number, release: () => void taken.delete(lane) };
+    taken.add(lane);
+    return lane;
+  }
+
   close(): void {
     for (const opening of this.#connections.values()) {
       this.#parts.spawn(opening.then(({ stream }) => stream.close()));
     }
   }
 
-  #connect(cluster: string): Promise<Connection> {
-    let opening = this.#connections.get(cluster);
+  #connect(cluster: string, lane: number): Promise<Connection> {
+    const name = `${lane} ${cluster}`;
+    let opening = this.#connections.get(name);
     if (opening === undefined) {
       opening = this.#parts.given.network
         .then((network) => network.open(cluster))
         .then((stream) => ({ stream, waiting: new Map() }));
-      this.#connections.set(cluster, opening);
-      this.#parts.spawn(opening.then(listen).finally(() => this.#connections.delete(cluster)));
+      this.#connections.set(name, opening);
+      this.#parts.spawn(opening.then(listen).finally(() => this.#connections.delete(name)));
     }
     return opening;
   }

@@ -23,6 +23,8 @@ export const linkLimits = Object.freeze({
   /** A home answers a remote watch's poll after this long without events. */
   watchPollMs: 5_000,
   callsMax: 20_000,
+  /** Watches hold at most this many of a stream's calls; further ones open another stream. */
+  pollsPerStream: 4_096,
   /** Decoded item limits: for a non-peer's frame, a peer's frame, and a stream's open calls. */
   strangerItemsMax: 4096,
   frameItemsMax: 1024 * 1024,

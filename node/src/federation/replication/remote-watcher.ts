@@ -84,12 +84,14 @@ export class RemoteWatcher implements Watcher {
     if (route.kind === "refused") throw route.error;
     if (route.value.kind === "local") throw new ClusterError("REPLICA_WATCH_MOVED");
     this.isOfShard = parts.replicas.routes.shards.get(route.value.home.id) !== undefined;
-    const value = await calls.call({
+    const lane = calls.takeLane(route.value.home.id);
+    const answer = calls.call({
       cluster: route.value.home.id,
+      lane: lane.number,
       call: { watch: { ...request, startRevision: BigInt(startRevision) } },
       timeoutMs: linkLimits.forwardMsMax + (startRevision > 0 ? linkLimits.watchPollMs : 0),
     });
-    return etcd.watchResponseWire.decode(value);
+    return etcd.watchResponseWire.decode(await answer.finally(lane.release));
   }
 }
 

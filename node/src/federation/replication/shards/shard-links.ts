@@ -5,7 +5,7 @@ import { ClusterError } from "#cluster/mvcc";
 import type { Shards } from "#cluster/replicas";
 import type { ShardTopic } from "#cluster/shards";
 import { LinkError } from "#ports";
-import type { Calls } from "../calls.ts";
+import type { Calls, Lane } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
 import { hasCode, transient, type Parts } from "../parts.ts";
 import { appliedWire, type Applied, type TopicCall } from "./messages.ts";
@@ -17,7 +17,11 @@ export interface ShardMessage {
   readonly endMs?: number;
   /** Whether it may take effect twice. It is then sent again after any failure, until `endMs`. */
   readonly isRepeatable?: boolean;
+  /** The number of a `Lane`. */
+  readonly lane?: number | undefined;
 }
+
+type Sent = ShardMessage & { readonly isEntry: boolean };
 
 /** Runs on any member, without a read barrier. `from` is a shard's id. @throws ClusterError */
 export type TopicHandler = (body: Uint8Array, from: string) => Promise<Uint8Array>;
@@ -41,6 +45,10 @@ export class ShardLinks {
 
   handle(topic: ShardTopic, handler: TopicHandler): void {
     this.#handlers.set(topic, handler);
+  }
+
+  takeLane({ id }: etcd.Shard): Lane {
+    return this.#calls.takeLane(id);
   }
 
   /**
@@ -106,10 +114,7 @@ export class ShardLinks {
     return answer.value;
   }
 
-  async #send(
-    shard: etcd.Shard,
-    message: ShardMessage & { readonly isEntry: boolean },
-  ): Promise<Uint8Array> {
+  async #send(shard: etcd.Shard, message: Sent): Promise<Uint8Array> {
     const { parts } = this;
     const { endMs = parts.monotonicMs + linkLimits.forwardMsMax, isRepeatable = false } = message;
     for (;;) {
@@ -128,13 +133,13 @@ export class ShardLinks {
 
   #sendOnce(
     { id: cluster }: etcd.Shard,
-    { topic, body, isEntry, endMs }: Omit<TopicCall, "revisionFloor"> & { readonly endMs: number },
+    { topic, body, isEntry, endMs, lane }: Sent & { readonly endMs: number },
   ): Promise<Uint8Array> {
     const { self } = this.shards;
     if (self === undefined) throw new ClusterError("SHARD_UNLISTED");
     const call = { topic, body, isEntry, revisionFloor: this.parts.clock.floor };
     if (cluster === self.id) return this.serve(cluster, call);
     const timeoutMs = endMs - this.parts.monotonicMs;
-    return this.#calls.call({ cluster, call: { topic: call }, timeoutMs });
+    return this.#calls.call({ cluster, call: { topic: call }, timeoutMs, lane });
   }
 }

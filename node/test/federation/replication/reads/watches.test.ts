@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { etcd } from "@pyralog/chain/codec";
+import { linkLimits } from "../../../../src/federation/replication/limits.ts";
 import { eventsOf, federated, keyOf, putOf } from "../a-federation.ts";
 import { administer, keysOf, threeShards } from "../commit/three-shards.ts";
 
@@ -7,6 +9,29 @@ const move = (site, [name, shard]) =>
   administer(site, { action: "move", shard, prefix: keyOf(name) });
 
 describe("a watch across shards", () => {
+  it(
+    "leaves room for forwarded writes, however many there are",
+    threeShards(async ({ c0, sleep, until }) => {
+      const { links, reads } = c0.replicator.sharding;
+      const shard = links.shards.get("id-c1");
+      const taken = Array.from({ length: linkLimits.pollsPerStream }, () => links.takeLane(shard));
+      const [open, opened] = [c0.network.open, []];
+      c0.network.open = (id) => opened.push(id) && open(id);
+      const request = { ...etcd.watchCreateRequestWire.empty(), ...keysOf("b") };
+      const watcher = await reads.watch(request, () => undefined);
+      watcher.take();
+      await sleep(100);
+      await c0.put("b=1");
+      await until(() => watcher.take()?.events.length === 1);
+      assert.deepEqual(opened, ["id-c1"]);
+      watcher.cancel();
+      const again = taken.map(() => links.takeLane(shard).number);
+      assert.deepEqual(new Set(again), new Set([1]));
+      taken[0].release();
+      assert.equal(links.takeLane(shard).number, 0);
+    }),
+  );
+
   it(
     "delivers an event within a few round trips while other shards are idle",
     threeShards(async ({ c0, c1, sleep }) => {

@@ -4,7 +4,7 @@ import type { ShardLinks, ShardMessage } from "../shard-links.ts";
 import { readCallWire, readReplyWire, type ReadCall, type ReadReply } from "./messages.ts";
 
 export type Asked = Partial<ReadCall> &
-  Pick<ShardMessage, "endMs" | "isRepeatable"> & { readonly shard: etcd.Shard };
+  Pick<ShardMessage, "endMs" | "isRepeatable" | "lane"> & { readonly shard: etcd.Shard };
 
 /** @throws ClusterError */
 export async function ask(links: ShardLinks, asked: Asked): Promise<ReadReply> {

@@ -1,6 +1,7 @@
 /** The events of a range on another shard. It polls again after any failure of link or member. */
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, keysOfRange, type KeyRange } from "#cluster/mvcc";
+import type { Lane } from "../../calls.ts";
 import { linkLimits } from "../../limits.ts";
 import { hasCode, isExpected } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
@@ -25,6 +26,7 @@ export class RemoteFeed implements Feed {
   readonly #links: ShardLinks;
   readonly #options: FeedOptions & { readonly shard: etcd.Shard };
   readonly #id: number;
+  readonly #lane: Lane;
   #error: ClusterError | undefined;
   #until = 0;
   #isPolling = false;
@@ -34,6 +36,7 @@ export class RemoteFeed implements Feed {
     this.#links = links;
     this.#options = options;
     this.#id = links.parts.random();
+    this.#lane = links.takeLane(options.shard);
     this.range = options.range;
     this.passed = options.position - 1;
   }
@@ -60,12 +63,15 @@ export class RemoteFeed implements Feed {
 
   cancel(): void {
     this.#isCancelled = true;
+    this.#lane.release();
     this.#hurry(0);
   }
 
   #hurry(until: number): void {
     const asked = { shard: this.#options.shard, hurry: { id: this.#id, until } };
-    this.#links.parts.spawn(ask(this.#links, { ...asked, isRepeatable: false }));
+    this.#links.parts.spawn(
+      ask(this.#links, { ...asked, lane: this.#lane.number, isRepeatable: false }),
+    );
   }
 
   async #poll(): Promise<void> {
@@ -79,7 +85,13 @@ export class RemoteFeed implements Feed {
     const endMs = parts.monotonicMs + linkLimits.watchPollMs + linkLimits.forwardMsMax;
     this.#isPolling = true;
     try {
-      const reply = await ask(this.#links, { shard, poll, endMs, isRepeatable: false });
+      const reply = await ask(this.#links, {
+        shard,
+        poll,
+        endMs,
+        lane: this.#lane.number,
+        isRepeatable: false,
+      });
       for (const event of fedEvents(reply.events, reply.subs)) this.events.push(event);
       this.passed = Math.max(this.passed, reply.revision);
       [this.compactRevision, this.reason] = [reply.compactRevision, reply.reason];
