@@ -21,7 +21,10 @@ export interface ReplicatorParts {
     "machine" | "propose" | "readBarrier" | "status" | "header"
   > &
     Partial<
-      Pick<ClusterBackend, "members" | "allocateIds" | "keepAlive" | "timeToLive" | "savedEntries">
+      Pick<
+        ClusterBackend,
+        "members" | "allocateIds" | "keepAlive" | "timeToLive" | "savedEntries" | "cleaned"
+      >
     >;
   /** Resolves once the cluster has an identity. */
   readonly network: Promise<ClusterNetwork>;

@@ -182,6 +182,7 @@ export class Replicator {
     if (compaction !== undefined && this.sharding.reads.isCommon(compaction.revision)) {
       await this.#authorize(request);
       await this.sharding.reads.compact(Number(compaction.revision));
+      if (compaction.physical) await this.sharding.reads.cleaned();
       return { kind: "compaction", response: { header: undefined }, revision: this.revisionFloor };
     }
     try {

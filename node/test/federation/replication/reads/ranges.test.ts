@@ -157,6 +157,18 @@ describe("a range across shards", () => {
 
 describe("a compaction of shards", () => {
   it(
+    "waits for every shard to remove the versions, if it is physical",
+    threeShards(async ({ c0, c1, c2, sleep }) => {
+      const revision = revisionOf(await c1.put("b=1"));
+      const cleaning = { isDone: false };
+      const done = sleep(20_000).then(() => (cleaning.isDone = true));
+      c2.backend.cleaned = () => done;
+      const answer = await c0.replicator.propose({ compaction: { revision, physical: true } });
+      assert.deepEqual([answer.kind, cleaning.isDone], ["ok", true]);
+    }),
+  );
+
+  it(
     "covers all of them, from any node",
     threeShards(async ({ c1, c2, sites }) => {
       const revision = revisionOf(await c1.put("b=1"));

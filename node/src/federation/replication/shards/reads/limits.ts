@@ -13,6 +13,8 @@ export const shardReadLimits = Object.freeze({
   floorStepMax: 16_777_216,
   /** A shard keeps a watch of another shard's client for this long between two polls. */
   feedIdleMsMax: 15_000,
+  /** A physical compaction asks a shard this often whether it has finished. */
+  cleanPollMs: 2_000,
   /** A read starts again at most this often because its revision was compacted meanwhile. */
   restartsMax: 3,
 });

@@ -54,6 +54,8 @@ export const readCallWire = message("pyralog.replication.ReadCall", {
     7,
     message("pyralog.replication.HurryFeed", { id: safeUint64(1), until: safeUint64(2) }),
   ),
+  /** Answered with `more` until the compacted versions are removed. */
+  clean: bool(8),
 });
 export type ReadCall = MessageValue<typeof readCallWire>;
 

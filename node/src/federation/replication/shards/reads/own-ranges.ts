@@ -36,8 +36,9 @@ export class OwnRanges {
   refusalOf(range: KeyRange, revision = 0n): ClusterError | undefined {
     const { routes } = this.parts.replicas;
     if (!routes.shards.owns(range)) return new ClusterError("REPLICA_MOVING");
-    const { missing, floors } = routes.shards.state;
-    if (routes.all.length + missing.length + floors.length === 0) return undefined;
+    const { missing, floors, ownUntil } = routes.shards.state;
+    const isOld = revision > 0n && revision < ownUntil;
+    if (!isOld && routes.all.length + missing.length + floors.length === 0) return undefined;
     return routes.checkLocal({ range: { ...requestOf(range), revision } }, "read");
   }
 
@@ -111,6 +112,14 @@ export class OwnRanges {
     const compaction = { revision: BigInt(revision), physical: false };
     const answer = await this.parts.member.propose({ compaction });
     if (answer.kind === "refused") throw answer.error;
+  }
+
+  /** Waits a while for this member to remove what is compacted; `more` if it has not finished. */
+  async clean(): Promise<Reply> {
+    const { parts } = this;
+    await parts.member.readBarrier();
+    const cleaned = Promise.resolve(parts.member.cleaned?.()).then(() => ({ more: false }));
+    return (await parts.within(limits.cleanPollMs, cleaned)) ?? { more: true };
   }
 }
 

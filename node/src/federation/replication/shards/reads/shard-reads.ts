@@ -160,6 +160,14 @@ export class ShardReads {
     }
   }
 
+  /** Resolves once a member of each shard has removed what is compacted. @throws ClusterError */
+  async cleaned(): Promise<void> {
+    const waits = this.#links.shards.state.map.shards.map(async (shard) => {
+      for (let more = true; more;) ({ more } = await ask(this.#links, { shard, clean: true }));
+    });
+    await Promise.all(waits);
+  }
+
   /** Catches up with the root's compaction, in the background. */
   followCompaction(revision: number): void {
     const { parts } = this.#links;
@@ -243,6 +251,7 @@ export class ShardReads {
   async #serve(from: string, call: ReadCall): Promise<Partial<ReadReply>> {
     const { open, page, compare, revision, poll, hurry } = call;
     if (poll !== undefined) return this.#feeds.poll(from, poll);
+    if (call.clean) return this.#own.clean();
     if (compare !== undefined) return this.#own.compare(compare, revision);
     if (hurry !== undefined) this.#feeds.hurry(from, hurry);
     if (call.compact) await this.#own.compact(revision);
