@@ -6,6 +6,7 @@ import { drawReplicationOptions } from "@pyralog/testnet/simulator";
 import fc from "fast-check";
 import { describe, it } from "mocha";
 import { loadCatalog, planRestore, replay, Shipper } from "#backup";
+import { assignedTo } from "#cluster/replicas";
 import {
   SimFederation,
   type Site,
@@ -163,41 +164,86 @@ describe("a snapshot of all shards", () => {
     })(1));
 });
 
+/** Resolves with a function that replays every shard to a revision. */
+async function shipped({ federation: { world, sites } }: Shards) {
+  const stores = sites.map((site) => {
+    const store = new ABackup({ size: 1 }).store();
+    const { source } = site.member(nameOf(site));
+    const ports = world.boot(`shipper ${site.name}`);
+    void new Shipper({ ...ports, source, store, config, limits: {} });
+    return store;
+  });
+  await sites[0].sleep(2_000);
+  let replays = 0;
+  return async (revision: number) => {
+    const machines = [];
+    for (const store of stores) {
+      const target = { kind: "revision", revision };
+      const plan = planRestore(await loadCatalog(store), { url: "bucket", target });
+      const ports = world.boot(`replay ${replays++}`);
+      const parts = { ...ports, store, decrypt: (chunks) => chunks, table: ports.table("t") };
+      const replayed = await replay(plan, parts);
+      assert.equal(replayed.revision, revision);
+      assert.equal(replayed.state.machine.shards.commits.prepared.size, 0);
+      machines.push(replayed.state.machine);
+    }
+    return machines;
+  };
+}
+
 describe("the continuous backups of shards", () => {
   it("restore to any common revision without a torn transaction", () => {
     const test = played(async (shards) => {
       const { world, sites } = shards.federation;
-      const stores = sites.map((site) => {
-        const store = new ABackup({ size: 1 }).store();
-        const { source } = site.member(nameOf(site));
-        void new Shipper({
-          ...world.boot(`shipper ${site.name}`),
-          source,
-          store,
-          config,
-          limits: {},
-        });
-        return store;
-      });
-      await sites[0].sleep(2_000);
+      const replayTo = await shipped(shards);
       await shards.during(() => sites[0].sleep(1_000));
       await sites[0].sleep(5_000);
       for (let round = 0; round < 4; round++) {
         const { revision: near } = shards.written[world.prng.below(shards.written.length - 1)];
-        const target = { kind: "revision", revision: near - world.prng.below(2) };
-        const records = [];
-        for (const [at, store] of stores.entries()) {
-          const plan = planRestore(await loadCatalog(store), { url: "bucket", target });
-          const ports = world.boot(`replay ${round} ${at}`);
-          const parts = { ...ports, store, decrypt: (chunks) => chunks, table: ports.table("t") };
-          const { state, revision } = await replay(plan, parts);
-          assert.equal(revision, target.revision);
-          assert.equal(state.machine.shards.commits.prepared.size, 0);
-          records.push(...recordsOf(state.machine));
-        }
-        assert.deepEqual(records, shards.recordsAt(target.revision));
+        const revision = near - world.prng.below(2);
+        const machines = await replayTo(revision);
+        assert.deepEqual(
+          machines.flatMap((machine) => recordsOf(machine)),
+          shards.recordsAt(revision),
+        );
       }
     });
     return fc.assert(fc.asyncProperty(fc.nat(), test), { numRuns: 2 });
   });
+
+  for (const isBusy of [false, true]) {
+    it(`have a moved range at every revision, if its target is ${isBusy ? "busy" : "idle"}`, () =>
+      played(async (shards) => {
+        const { sites } = shards.federation;
+        const replayTo = await shipped(shards);
+        const put = (index, record) =>
+          shards.replicator(index).propose({ put: putInside(record).requestPut });
+        await put(1, "/b/1=1");
+        // The revisions at which any shard learns that the move has ended.
+        const ends = sites.map(async (site) => {
+          const { machine } = site.member(nameOf(site));
+          const { shards: own } = machine.replicas.routes;
+          while (own.state.map.move === undefined) await site.sleep(1);
+          let before = machine.revision;
+          for (; own.state.map.move !== undefined; await site.sleep(1)) before = machine.revision;
+          return [before, machine.revision];
+        });
+        const moved = shards.move(1, "c2").then(() => (shards.isOver = true));
+        shards.isOver = !isBusy;
+        while (!shards.isOver) await put(2, "/c/1=1");
+        await moved;
+        await put(0, "/a/1=1");
+        await sites[0].sleep(5_000);
+        for (const revision of new Set((await Promise.all(ends)).flat())) {
+          const machines = await replayTo(revision);
+          const all = machines.map(({ replicas }) => replicas.routes.shards);
+          const isEnded = all.some(
+            ({ state: { map } }) => assignedTo(map, "/b/") === all[2].self.id,
+          );
+          const holder = isEnded || all[2].owns({ from: "/b/", to: "/b0" }) ? 2 : 1;
+          assert.ok(all[holder].owns({ from: "/b/", to: "/b0" }) || holder === 1, `${revision}`);
+          assert.ok(recordsOf(machines[holder]).includes("/b/1=1"));
+        }
+      })(1));
+  }
 });

@@ -12,7 +12,7 @@ import {
   noteKey,
   type KeyRange,
 } from "#cluster/mvcc";
-import { isOverlapping, rangeFromSpan } from "./assignments.ts";
+import { assignedRanges, isOverlapping, rangeFromSpan } from "./assignments.ts";
 import { configureWire, type Configure, type ShardCommand } from "./commands.ts";
 import { configure, remove } from "./configure.ts";
 import { eachKey, type Context } from "./context.ts";
@@ -140,8 +140,8 @@ function* adoptMap(
   if (moving !== undefined && (isNew || (isCancelledAt(next) && moving.isServing)))
     yield* endMove(context, moving);
   context.endRevision();
-  const ownUntil = ownUntilWith(context, next.map);
-  saveShardState(context, { ...next, missing, ownUntil, ...(isNew ? noMove : {}) });
+  const own = ownHistoryWith(context, next.map);
+  saveShardState(context, { ...next, missing, ...own, ...(isNew ? noMove : {}) });
   fenceRestoredSource(context);
   const { versions } = context.keyspace;
   if (next.map.revisionFloor > versions.revision) versions.skipTo(next.map.revisionFloor);
@@ -158,10 +158,15 @@ function* adoptMap(
 }
 
 /** While the root had all keys, its revisions were the cluster's. */
-function ownUntilWith({ routes: { shards }, keyspace }: Context, next: etcd.ShardMap): number {
-  const { map, ownUntil } = shards.state;
+function ownHistoryWith(
+  { routes: { shards }, keyspace }: Context,
+  next: etcd.ShardMap,
+): Partial<ShardState> {
+  const { map } = shards.state;
   const isSwitch = next.isUnified && !map.isUnified && map.assignments.length > 0;
-  return isSwitch ? keyspace.versions.revision : ownUntil;
+  if (!isSwitch) return {};
+  const ownBorders = assignedRanges(map).map(({ from }) => from);
+  return { ownUntil: keyspace.versions.revision, ownBorders };
 }
 
 /**

@@ -51,6 +51,8 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
   ),
   /** Revisions below this one were issued before unification, and mean nothing on other shards. */
   ownUntil: safeUint64(9),
+  /** The keys at which the shard changed then, and so the meaning of those revisions. */
+  ownBorders: strings(10),
   /** The moving range is the target's: the source has released it, or the target serves it. */
   isHandedOver: bool(20),
   /** The source refuses writes to the moving range for a moment. */
@@ -217,6 +219,12 @@ export class Shards {
     }, 0);
   }
 
+  /** Below this revision the range's keys were on several shards, each with its own revisions. */
+  commonFrom({ from, to }: KeyRange): number {
+    const { ownBorders, ownUntil } = this.#state;
+    return ownBorders.some((key) => from < key && key < to) ? ownUntil : 0;
+  }
+
   /** Refuses ranges that this shard owns by the map, but whose keys it never received. */
   checkReceived(ranges: Iterable<KeyRange>): ClusterError | undefined {
     const { missing, self } = this.#state;
@@ -242,7 +250,7 @@ export class Shards {
     for (const read of [range, ...operationsOf(txn).map((one) => one.requestRange)]) {
       if (read === undefined || read.revision <= 0n) continue;
       const isOld = [...touchedKeys({ range: read })].some(
-        (one) => read.revision <= this.floorOf(one),
+        (one) => read.revision <= this.floorOf(one) || read.revision < this.commonFrom(one),
       );
       if (isOld) return new ClusterError("REVISION_COMPACTED");
     }

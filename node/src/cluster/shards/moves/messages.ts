@@ -9,6 +9,7 @@ import {
   optional,
   repeated,
   safeUint64,
+  strings,
   uint32,
   type MessageValue,
 } from "@pyralog/chain/codec";
@@ -38,6 +39,7 @@ const historyWire = message("pyralog.cluster.MovedHistory", {
   ownUntil: safeUint64(3),
   /** Left by earlier moves that did not keep the history. */
   floors: repeated(4, revisionFloorWire),
+  ownBorders: strings(5),
 });
 export type MovedHistory = MessageValue<typeof historyWire>;
 

@@ -160,11 +160,12 @@ export class Moves implements ShardPart {
 
   #historyOf(range: KeyRange): MovedHistory {
     const { revision, compactRevision } = this.#versions;
-    const { ownUntil, floors } = this.#shards.state;
+    const { ownUntil, ownBorders, floors } = this.#shards.state;
     return {
       revision,
       compactRevision: Math.max(0, compactRevision),
       ownUntil,
+      ownBorders: ownBorders.filter((key) => range.from <= key && key <= range.to),
       floors: floors.filter(({ prefix }) =>
         isOverlapping(rangeOfPrefix(latin1FromBytes(prefix)), range),
       ),
@@ -201,7 +202,9 @@ export class Moves implements ShardPart {
   }
 
   #serve(transfer: Transfer): undefined {
-    const { compactRevision, ownUntil, floors } = transfer.history;
+    const { compactRevision, ownUntil, ownBorders, floors } = transfer.history;
+    // A restore to a revision stops at the first entry that reaches it.
+    this.#versions.skipTo(this.#versions.next);
     this.#save({ transfer: { ...transfer, isServed: true } });
     if (compactRevision > Math.max(0, this.#versions.compactRevision)) {
       this.#versions.compact(compactRevision);
@@ -212,6 +215,7 @@ export class Moves implements ShardPart {
     );
     this.#host.replicas.changeShard({
       ownUntil: Math.max(state.ownUntil, ownUntil),
+      ownBorders: [...new Set([...state.ownBorders, ...ownBorders])],
       floors: [...new Map(all.map((floor) => [latin1FromBytes(floor.prefix), floor])).values()],
     });
     return this.#handOver();
@@ -265,13 +269,15 @@ export class Moves implements ShardPart {
     const { routes } = this.#host.replicas;
     const [replica] = routes.overlapping(range);
     const detail = replica && `${describePrefix(replica)} is replicated; run replica remove first`;
-    const error =
-      detail === undefined
-        ? this.#shards.checkReceived([range])
-        : new ClusterError("REPLICA_CONFLICT", detail);
-    if (error !== undefined) this.#host.replicas.changeShard({ failure: error.message });
     const baseRevision = this.#stableIn(range);
     const compactRevision = Math.max(0, this.#versions.compactRevision);
+    // The pass by revisions would miss writes that arrive below the compacted revision.
+    const inDoubt = baseRevision < compactRevision ? this.#host.lockOf(range) : undefined;
+    const error =
+      detail === undefined
+        ? (this.#shards.checkReceived([range]) ?? inDoubt)
+        : new ClusterError("REPLICA_CONFLICT", detail);
+    if (error !== undefined) this.#host.replicas.changeShard({ failure: error.message });
     const { purges } = this.#state;
     this.#save({
       transfer: { ...transferWire.empty(), ...given, baseRevision, compactRevision },

@@ -44,6 +44,8 @@ export class LocalShard {
   /** The caller has passed a read barrier. @throws ClusterError */
   async sync(sync: Sync): Promise<Report> {
     const { version, map, users, takeOver, acceptsLoss, revisionFloor } = sync;
+    // A restore of all shards to one revision must not find a map without the moves that it ends.
+    this.#parts.clock.observe(revisionFloor);
     // Before the map, which may bring keys of a strict table.
     await copyTables(this.#parts, sync.tables);
     const before = this.shards.state;

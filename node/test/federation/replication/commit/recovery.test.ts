@@ -68,6 +68,28 @@ describe("a transaction across shards", () => {
   );
 
   it(
+    "is not left behind by a move, if a compaction has passed it",
+    threeShards(async (federation) => {
+      const { c0, c1, network, sleep } = federation;
+      await commitUnheard(federation);
+      // The range brings its shard's compaction to c1.
+      await c0.put("f=1");
+      const { revision } = (await c0.put("a=1")).header;
+      await c0.backend.propose({ compaction: { revision, physical: false } });
+      await administer(c0, { action: "move", shard: "c1", prefix: keyOf("a") });
+      const move = () => administer(c0, { action: "move", shard: "c0", prefix: keyOf("b") });
+      const first = move().catch((error) => assert.match(error.message, /c2/));
+      await sleep(2_000);
+      network.heal();
+      await first;
+      await c1.put("b1=1");
+      await sleep(3_000);
+      await move();
+      assert.equal(recordOf(await c0.get("b")), "b=2");
+    }),
+  );
+
+  it(
     "locks its keys while the decider is away, names it, and then commits",
     threeShards(async (federation) => {
       const { c0, c1, network, until } = federation;

@@ -3,7 +3,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { shardCommandWire } from "#cluster/replicas";
 import { openSnapshot } from "../../../../src/api/etcd/sql/open-snapshot.ts";
 import { eventsOf, federated, keyOf, recordOf } from "../a-federation.ts";
-import { administer, keysOf } from "../commit/three-shards.ts";
+import { administer, get, keysOf, put } from "../commit/three-shards.ts";
 
 const shardsOf = ({ replicator }) => replicator.sharding.links.shards;
 
@@ -72,6 +72,35 @@ describe("shards of the first feature level", () => {
       await c0.replicator.propose({ compaction: { revision: 4n, physical: false } });
       await sleep(5000);
       assert.deepEqual(await past("b"), ["b=3"]);
+    }),
+  );
+
+  it(
+    "do not mix their own revisions once their keys are on one shard",
+    olderShards(async ({ c0, c1, c2, sleep, upgraded }) => {
+      await upgraded();
+      c2.upgrade();
+      await c2.replicator.sharding.join("c0");
+      await administer(c0, { action: "add", shard: "c2" });
+      const { header } = await c0.put("a=5");
+      for (const [name, shard] of [
+        ["b", "c0"],
+        ["", "c2"],
+      ]) {
+        await administer(c0, { action: "move", shard, prefix: keyOf(name) });
+        for (const site of [c0, c1, c2]) {
+          const past = async (keys, revision = 3n) =>
+            (await site.range({ ...keysOf(keys), revision })).kvs.map(recordOf);
+          assert.deepEqual([await past("a-b"), await past("b-c")], [["a=3"], ["b=3"]]);
+          await assert.rejects(past("a-z"), { code: "REVISION_COMPACTED" });
+          const success = [put("a1=1"), get("a-z", { revision: 3n })];
+          await assert.rejects(site.txn({ success }), { code: "REVISION_COMPACTED" });
+          assert.deepEqual(await past("a-z", header.revision), ["a=5", "b=4"]);
+          const heard = site.watch({ startRevision: 4n });
+          await sleep(200);
+          assert.deepEqual([eventsOf(heard), heard.at(-1).compactRevision], [[], 5n]);
+        }
+      }
     }),
   );
 

@@ -99,7 +99,12 @@ export class SnapshotStreams {
   #facts(): Source["facts"] {
     const { shards } = this.#links;
     const own = shards.piecesOf(everything).filter(({ shard }) => shard.id === shards.state.self);
-    return { owned: own.map(({ range }) => range), ownUntil: shards.state.ownUntil };
+    const { ownUntil, floors } = shards.state;
+    return {
+      owned: own.map(({ range }) => range),
+      // The merged table has no floors.
+      ownUntil: Math.max(ownUntil, ...floors.map(({ revision }) => revision + 1)),
+    };
   }
 
   #close(id: number): void {

@@ -29,7 +29,8 @@ export class LocalFeed implements Feed {
     // A promotion of a replicated prefix is under way, so the map may not change.
     if (this.error?.code === "REPLICA_MOVING")
       own.parts.given.timers.after(linkLimits.retryMs, wake);
-    const floor = own.parts.replicas.routes.shards.floorOf(range);
+    const { shards } = own.parts.replicas.routes;
+    const floor = Math.max(shards.floorOf(range), shards.commonFrom(range));
     if (this.error === undefined && position <= floor) this.compactRevision = floor + 1;
     if (this.error !== undefined || this.compactRevision > 0) return;
     const { filters, prevKv } = request;
