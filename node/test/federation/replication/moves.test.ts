@@ -6,6 +6,7 @@ import { shardMoveMetrics } from "#federation/replication";
 import { maintenanceMethods } from "../../../src/api/etcd/services/maintenance.ts";
 import { Cluster } from "../../cluster/mvcc/a-cluster.ts";
 import { activePassive, federated, keyOf, prefix, puts, recordOf, remote } from "./a-federation.ts";
+import { moveAsBefore } from "./older-move.ts";
 
 const { version, create, mod } = etcd.compareTarget;
 const whole = { key: prefix, rangeEnd: bytesFromText("/p0") };
@@ -261,20 +262,24 @@ describe("a move between shards", () => {
   );
 
   it(
-    "makes every shard refuse a snapshot, unless it is asked for its own keys alone",
-    federated(async ({ c0, c1 }) => {
-      await c0.putWith({ key: keyOf("a") });
-      await addShard(c0, c1);
-      await save(c0);
-      await administer(c0, ["move", "c1"]);
-      for (const [site, other] of [
-        [c0, c1],
-        [c1, c0],
-      ]) {
-        const message = new RegExp(`pyralogd backup.*${other.name}`);
-        await assert.rejects(save(site), { code: "SNAPSHOT_PARTIAL", message });
-        await save(site, { "pyralog-one-shard": "true" });
-      }
-    }),
+    "makes older shards refuse a snapshot, unless each is asked for its own keys alone",
+    federated(
+      async (federation) => {
+        const { c0, c1, c2 } = federation;
+        await c0.putWith({ key: keyOf("a") });
+        for (const site of [c2, c1]) await addShard(c0, site);
+        await save(c0);
+        await moveAsBefore(federation, { prefix, shard: "c1" });
+        for (const [site, other] of [
+          [c0, c1],
+          [c1, c0],
+        ]) {
+          const message = new RegExp(`pyralogd backup.*${other.name}`);
+          await assert.rejects(save(site), { code: "SNAPSHOT_PARTIAL", message });
+          await save(site, { "pyralog-one-shard": "true" });
+        }
+      },
+      { old: ["c2"] },
+    ),
   );
 });
