@@ -32,8 +32,8 @@ import {
 export type { CommittedValues };
 
 /**
- * Consecutively written versions. The first one's position is the block's key in the engine. A block
- * of late versions has the place of their arrival instead, so all blocks are in the order of writing.
+ * Consecutively written versions. The first one's position is the block's key in the engine. Late
+ * versions take the place of their arrival instead, so all blocks are in the order of writing.
  */
 export interface Block extends Place {
   readonly bytes: Uint8Array;

@@ -7,7 +7,9 @@ const memoryShare = 1 / 3;
 /** A container's limit counts. @throws ConfigError if the node would run out of memory */
 export function checkCache(
   cacheBytes: number,
-  memoryBytes: number = Math.min(totalmem(), process.constrainedMemory() || Infinity),
+  memoryBytes: number = Math.min(
+    ...[totalmem(), process.constrainedMemory()].filter((one) => one > 0),
+  ),
 ): void {
   const bytesMax = Math.floor(memoryBytes * memoryShare);
   if (cacheBytes <= bytesMax) return;

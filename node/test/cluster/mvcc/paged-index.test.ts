@@ -226,8 +226,9 @@ class Pair {
     const later = this.writes.filter(({ main }) => main >= revision);
     // Late versions may share a revision with others, and come before or after them.
     const order = (one: { key: string; main: number }, other: { key: string; main: number }) =>
-      one.main - other.main ||
-      (this.hasLate && one.key !== other.key ? byName(one.key, other.key) : 0);
+      this.hasLate && one.main === other.main && one.key !== other.key
+        ? byName(one.key, other.key)
+        : one.main - other.main;
     const since = Array.from(versions.since(revision), ({ history, main, isDeletion }) => ({
       key: history.key,
       main,

@@ -70,7 +70,7 @@ export class TreePath {
   }
 
   /**
-   * Call at the key's newest entry, before adding one. A key that was removed and comes back with an
+   * Call at the key's newest entry, before adding one. A key that was removed and returns with an
    * older revision may sort after a bound that its former entries left. That bound then moves.
    */
   admit(key: string, { main, sub }: Place): void {

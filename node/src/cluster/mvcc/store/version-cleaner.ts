@@ -79,7 +79,7 @@ export class VersionCleaner {
   }
 
   /**
-   * Removes whole keys until about `max` versions are gone, and returns where to go on, if anywhere.
+   * Removes whole keys until about `max` versions are gone. Returns where to go on, if at all.
    * Obsolete versions do not count, so every member stops at the same key.
    * @yields between batches of versions
    */

@@ -111,7 +111,11 @@ export class MergedTable {
   /** Call for each shard. Its revisions below `ownUntil` have no order among the others'. */
   include({ state, ownUntil }: { readonly state: Uint8Array; readonly ownUntil: number }): void {
     const { compactRevision, gaps = [] } = decodeState(state);
-    this.#compactRevision = Math.max(this.#compactRevision, compactRevision, ownUntil || -1);
+    this.#compactRevision = Math.max(
+      this.#compactRevision,
+      compactRevision,
+      ownUntil > 0 ? ownUntil : -1,
+    );
     this.#gaps = [...this.#gaps, ...gaps.filter(({ before }) => before <= this.revision)];
   }
 
