@@ -20,7 +20,8 @@ import { carryOut, deleteName, isWrittenSince } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import type { Evaluation } from "./check-part.ts";
-import { boundVote, evaluatePart, judgePart, keysHeldBy, no, type Judge } from "./judge-part.ts";
+import { boundVote, evaluatePart, judgePart, keysHeldBy, no, outdatedBy } from "./judge-part.ts";
+import type { Judge } from "./judge-part.ts";
 import { decision, preparedPartWire, stage, type PreparedPart } from "./prepared-part.ts";
 
 const heightName = "across/height";
@@ -147,7 +148,8 @@ export class CrossClusterState {
   #vote(prepared: PreparedPart, evaluation: Evaluation | undefined): void {
     const found = evaluatePart(this.#judge, { ...prepared, evaluation });
     if (found.isYes) this.#hold(prepared.part);
-    this.#save({ ...prepared, ...found, stage: stage.voted });
+    const heldAt = this.#keyspace.versions.revision;
+    this.#save({ ...prepared, ...found, stage: stage.voted, heldAt });
   }
 
   /** The shards have written a committed part. */
@@ -333,6 +335,9 @@ export class CrossClusterState {
     this.#holds.free(id);
     const { txn } = prepared.part;
     if (!isCommitted || txn === undefined) return this.#remove(id);
+    for (const other of outdatedBy(txn, this.#prepared.values())) {
+      if (other !== prepared) this.#save({ ...other, ...no("held"), stage: stage.voted });
+    }
     const isStaged = prepared.stage !== stage.local && this.#judge.isUnified();
     if (isStaged || this.#judge.isSharded(txn)) {
       // A restored root has lost the hold that makes it write its own keys.
@@ -360,7 +365,7 @@ export class CrossClusterState {
   #prepare(part: etcd.ChainPart, height: etcd.ChainHeight): void {
     const isAnswered = part.bound !== etcd.boundAnswer.open;
     const found = isAnswered
-      ? boundVote(this.#keyspace, part)
+      ? boundVote(this.#judge, part)
       : judgePart(this.#judge, { part, height });
     if (found.isYes) this.#hold(part);
     this.#save({ part, isAnswered, decision: decision.pending, ...found });
@@ -373,6 +378,7 @@ export class CrossClusterState {
 
   #trackDoubt(prepared: PreparedPart): void {
     const { part } = prepared;
+    this.#committing.free(part.id);
     if (prepared.stage === stage.committing) this.#committing.hold(part.id, lockedRanges(part));
     this.#doubts.free(part.id);
     if (doubtOf(prepared) !== undefined) this.#doubts.hold(part.id, lockedRanges(part));

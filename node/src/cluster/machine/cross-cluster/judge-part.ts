@@ -1,7 +1,8 @@
 /** The cluster's vote on a part, with the limits that its height sets. */
 import { equalBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import type { ClusterError, Keyspace } from "#cluster/mvcc";
+import { touchedKeys, writtenRanges, type ClusterError } from "#cluster/mvcc";
+import { KeyLocks } from "#cluster/shards";
 import {
   checkEvaluatedPart,
   checkPart,
@@ -44,7 +45,8 @@ export function judgePart(judge: Judge, { part, height }: Asked): Found {
   const isLate = deadline - height.height > height.deadlineHeightsMax;
   if (judge.isSharded(txn)) {
     const refusal = checkPartRequest({ ...judge, txn, account }) ?? (isLate ? "deadline" : "");
-    return refusal === "" ? { ...no(""), ...limits, stage: stage.voting } : no(refusal);
+    const heldAt = judge.keyspace.versions.revision;
+    return refusal === "" ? { ...no(""), ...limits, stage: stage.voting, heldAt } : no(refusal);
   }
   if (!judge.isLockable(txn)) return no("replica");
   const found = evaluatePart(judge, { part, ...limits, evaluation: judge.evaluationOf(part.id) });
@@ -70,10 +72,26 @@ export function evaluatePart(
 }
 
 /** The chain already has this cluster's vote, which is adopted without a new check. */
-export function boundVote(keyspace: Keyspace, { txn, bound }: etcd.ChainPart): Found {
+export function boundVote({ keyspace, isUnified }: Judge, { txn, bound }: etcd.ChainPart): Found {
   const isYes = bound === etcd.boundAnswer.yes;
   const ranges = isYes && txn !== undefined ? heldRanges(txn) : [];
-  return { ...no(""), isYes, keysHeld: keysIn(keyspace, ranges) };
+  // The vote came after the backup that this cluster was restored from.
+  const heldAt = isUnified() ? (keyspace.versions.gaps.at(-1)?.after ?? 0) : 0;
+  return { ...no(""), isYes, keysHeld: keysIn(keyspace, ranges), heldAt };
+}
+
+/** The parts whose keys the shards may have checked before this committed one writes them. */
+export function outdatedBy(
+  committed: etcd.TxnRequest,
+  parts: Iterable<PreparedPart>,
+): readonly PreparedPart[] {
+  const voting = [...parts].filter((one) => one.stage === stage.voting);
+  if (voting.length === 0) return [];
+  const written = new KeyLocks();
+  written.hold(0, [...writtenRanges({ txn: committed })]);
+  return voting.filter(({ part: { txn } }) =>
+    [...touchedKeys({ txn })].some((range) => written.touches(range)),
+  );
 }
 
 export function keysHeldBy(parts: Iterable<PreparedPart>, account: Uint8Array): number {
@@ -88,5 +106,5 @@ function readsBytesMaxOf({ replyKey }: etcd.ChainPart, { answerLimits }: etcd.Ch
 
 export function no(reason: string): Found {
   const unsharded = { stage: stage.local, keysMax: 0, readsBytesMax: 0, committingAt: 0 };
-  return { isYes: false, reason, reads: undefined, keysHeld: 0, ...unsharded };
+  return { isYes: false, reason, reads: undefined, keysHeld: 0, heldAt: 0, ...unsharded };
 }

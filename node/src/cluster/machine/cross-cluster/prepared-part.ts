@@ -41,5 +41,7 @@ export const preparedPartWire = message("pyralog.cluster.PreparedPart", {
   readsBytesMax: uint32(10),
   /** While committing: the root's revision when that began. The writes get a higher one. */
   committingAt: safeUint64(11),
+  /** The keys' revisions are at most this one until it is written. Zero if that is unknown. */
+  heldAt: safeUint64(12),
 });
 export type PreparedPart = MessageValue<typeof preparedPartWire>;

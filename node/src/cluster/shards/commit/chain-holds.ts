@@ -2,12 +2,16 @@
  * A shard's locks for cross-cluster transactions, which the root follows. They last until the chain
  * decides, so they reserve no revision, and reads do not wait for them.
  */
+import { bigEndian, fromBigEndian } from "@pyralog/chain/base";
 import { message, repeated, safeUint64, uint64, type MessageValue } from "@pyralog/chain/codec";
 import type { KeyRange, MachineStore } from "#cluster/mvcc";
 import { KeyLocks } from "./key-locks.ts";
+import { commitLimits } from "./limits.ts";
 import { lockedRangeWire } from "./messages.ts";
+import { nameOf } from "./prepared-parts.ts";
 
 const folder = "shards/held/";
+const madeUpFolder = "shards/made-up/";
 
 const holdWire = message("pyralog.shards.ChainHold", {
   /** The transaction's id on the chain. */
@@ -60,6 +64,19 @@ export class ChainHolds {
   delete(id: bigint): void {
     this.#locks.free(id);
     if (this.#holds.delete(id)) this.#store.delete(folder + id);
+  }
+
+  /** The transaction that this shard made up for at that revision, after a restore. */
+  madeUpAt(revision: number): bigint | undefined {
+    const id = this.#store.get(madeUpFolder + nameOf(revision));
+    return id === undefined ? undefined : fromBigEndian(id);
+  }
+
+  keepMadeUp({ id, revision }: Pick<ChainHold, "id" | "revision">): void {
+    this.#store.set(madeUpFolder + nameOf(revision), bigEndian(id, 8));
+    for (const [name] of this.#store.scan(madeUpFolder).slice(0, -commitLimits.madeUpMax)) {
+      this.#store.delete(name);
+    }
   }
 
   #hold(hold: ChainHold): void {

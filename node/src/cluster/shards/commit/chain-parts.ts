@@ -4,8 +4,15 @@
  * committed it.
  */
 import { latin1FromBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
-import { bytes, message, uint64, type etcd } from "@pyralog/chain/codec";
-import { ClusterError, keyRange, storedRules, touchedKeys, writtenRanges } from "#cluster/mvcc";
+import { bytes, message, safeUint64, uint64, type etcd } from "@pyralog/chain/codec";
+import {
+  ClusterError,
+  keyRange,
+  storedRules,
+  touchedKeys,
+  writtenRanges,
+  type Place,
+} from "#cluster/mvcc";
 import type { ShardHost } from "../shard-part.ts";
 import type { ChainHolds } from "./chain-holds.ts";
 import type { Decision } from "./messages.ts";
@@ -17,6 +24,8 @@ export const chainPartWire = message("pyralog.shards.ChainPart", {
   id: uint64(1),
   /** A `TxnPart`. */
   txn: bytes(2),
+  /** To write: the root's `heldAt`. */
+  heldAt: safeUint64(3),
 });
 
 interface ChainHost {
@@ -30,12 +39,14 @@ const chainLocks = new Set(["KEY_HELD", "KEY_IN_DOUBT", "CHAIN_BEHIND"]);
 class ChainPart extends TxnPart {
   readonly isChains = true as const;
   protected readonly id: bigint;
+  protected readonly heldAt: number;
   protected readonly holds: ChainHolds;
 
   constructor({ host, holds }: ChainHost, body: Uint8Array) {
-    const { id, txn } = chainPartWire.decode(body, storedRules);
+    const { id, txn, heldAt } = chainPartWire.decode(body, storedRules);
     super(host, txn);
     this.id = id;
+    this.heldAt = heldAt;
     this.holds = holds;
   }
 }
@@ -67,7 +78,10 @@ export class HoldPart extends ChainPart {
   }
 }
 
-/** Writes only where the keys are still held, so a root that repeats it changes nothing. */
+/**
+ * Writes only where the keys are still held, so a root that repeats it changes nothing. A shard that
+ * was restored since the vote may have lost the hold, and writes the keys that have not changed.
+ */
 export class ApplyPart extends ChainPart {
   override *vote(): Work<Result<Uint8Array, ClusterError>> {
     const unheard = this.host.replicas.routes.shards.checkHeard();
@@ -75,8 +89,20 @@ export class ApplyPart extends ChainPart {
   }
 
   override *commit(decision: Decision): Work<void> {
-    if (this.holds.get(this.id) !== undefined) yield* super.commit(decision);
-    this.holds.delete(this.id);
+    const { id, heldAt, holds } = this;
+    const { versions } = this.host.keyspace;
+    const isRestored = heldAt > 0 && versions.gaps.some(({ before }) => before > heldAt);
+    if (isRestored || holds.get(id) !== undefined) yield* super.commit(decision);
+    if (isRestored && versions.hasChanges) holds.keepMadeUp({ id, revision: decision.revision });
+    holds.delete(id);
+  }
+
+  protected override isWritable(key: string, place: Place): boolean {
+    if (!super.isWritable(key, place)) return false;
+    const { id, heldAt, holds } = this;
+    if (holds.get(id) !== undefined) return true;
+    const written = this.host.keyspace.versions.history(key)?.newest?.main ?? 0;
+    return written <= heldAt || written === place.main || (holds.madeUpAt(written) ?? id) < id;
   }
 
   /** The chain has decided, so nothing is refused. */
@@ -89,8 +115,9 @@ export class ApplyPart extends ChainPart {
     const { leases, versions } = this.host.keyspace;
     const key = latin1FromBytes(request.key);
     const lease = request.ignoreLease ? leases.leaseOf(key) : request.lease;
-    if (lease === 0n || leases.get(lease) !== undefined) return super.put(request);
     const history = versions.history(key);
+    if (request.ignoreValue && (history?.count ?? 0) === 0) return;
+    if (lease === 0n || leases.get(lease) !== undefined) return super.put(request);
     if (history !== undefined) this.delete(history);
   }
 }

@@ -12,4 +12,6 @@ export const commitLimits = Object.freeze({
   lostPartsMax: 100,
   listedRangesMax: 16,
   lostListedMs: 7 * 24 * 3_600_000,
+  /** Cross-cluster transactions that a restored shard remembers having made up for. */
+  madeUpMax: 10_000,
 });

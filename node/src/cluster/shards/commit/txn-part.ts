@@ -26,6 +26,7 @@ import {
   type Reply,
 } from "#cluster/mvcc";
 import type { ShardHost } from "../shard-part.ts";
+import { isWritable } from "./is-writable.ts";
 import type { Decision } from "./messages.ts";
 import { leaseLock, type Locks, type Part } from "./part.ts";
 import {
@@ -127,7 +128,7 @@ export class TxnPart implements Part {
       const { requestPut, requestDeleteRange } = operation;
       if (operation.requestRange === undefined) keyspace.versions.writeAt(place);
       const key = requestPut && latin1FromBytes(requestPut.key);
-      if (requestPut && this.#isWritable(key ?? "", place)) this.put(requestPut);
+      if (requestPut && this.isWritable(key ?? "", place)) this.put(requestPut);
       if (requestDeleteRange !== undefined)
         yield* this.#deleteRange(rangeOf(requestDeleteRange), place);
       if ((index + 1) % keysPerStep === 0) yield;
@@ -177,23 +178,14 @@ export class TxnPart implements Part {
     const { keyspace } = this.host;
     for (const batch of keyspace.versions.batches(range)) {
       for (const history of batch) {
-        if (this.#isWritable(history.key, place)) this.delete(history);
+        if (this.isWritable(history.key, place)) this.delete(history);
       }
       yield;
     }
   }
 
-  /**
-   * Locks do not stop a forced promotion in another cluster. What the new home has written since
-   * the reservation supersedes this part's writes.
-   */
-  #isWritable(key: string, { main }: Place): boolean {
-    const { keyspace, replicas } = this.host;
-    if (replicas.routes.holderOf(key)?.isServing === false) return false;
-    return (
-      main > keyspace.versions.revision ||
-      (keyspace.versions.history(key)?.newest?.main ?? 0) <= main
-    );
+  protected isWritable(key: string, { main: revision }: Place): boolean {
+    return isWritable(this.host, { key, revision });
   }
 
   protected check({ requestPut, requestRange }: etcd.RequestOp): ClusterError | undefined {

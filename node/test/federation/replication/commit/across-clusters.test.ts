@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { etcd } from "@pyralog/chain/codec";
 import { restoredNote, stage } from "#cluster/machine";
+import { encodeState, stateKey } from "#cluster/mvcc";
+import { commitCommandWire } from "#cluster/shards";
 import {
   aGrantOf,
   aHeight,
@@ -36,6 +38,21 @@ function chained(test) {
       (await Promise.all(names.map((one) => c0.get(one)))).map(recordOf);
     await test(Object.assign(federation, { block, partOf, vote, ended, values }));
   });
+}
+
+/** What a restore does to a shard whose backup had that revision, and no holds. */
+function restore({ backend: { machine } }, after) {
+  const { holds } = machine.shards.commits;
+  for (const id of holds.ids) holds.delete(id);
+  const before = machine.revision + 1_000_000;
+  const state = { appliedIndex: machine.appliedIndex, cleanedRevision: -1 };
+  const gaps = [{ after, before }];
+  machine.load([stateKey, encodeState({ ...state, revision: before, compactRevision: -1, gaps })]);
+}
+
+function restoreRoot({ backend: { machine } }) {
+  machine.load([restoredNote.key, restoredNote.value]);
+  machine.across.loaded();
 }
 
 const transfer = { compare: [isEqual("/p/b", "1")], success: [put("a=2"), put("b=2"), put("d=2")] };
@@ -120,8 +137,7 @@ describe("a cross-cluster transaction on several shards", () => {
       await ended();
       // The backup's value at the root, and a later one at c1.
       for (const record of ["a=1", "b=later"]) await c0.put(record);
-      c0.backend.machine.load([restoredNote.key, restoredNote.value]);
-      c0.backend.machine.across.loaded();
+      restoreRoot(c0);
       await block({ parts: [aPart(1, { ...transfer, bound: etcd.boundAnswer.yes })] });
       await block({ outcomes: [anOutcome(1, true)], isCurrent: true });
       await ended();
@@ -171,6 +187,74 @@ describe("a cross-cluster transaction on several shards", () => {
       await block({ outcomes: [anOutcome(1, true)] });
       await ended();
       assert.equal((await c1.range({ key: keyOf("b") })).count, 0n);
+    }),
+  );
+
+  it(
+    "is voted down if another one commits on its keys between their check and the vote",
+    chained(async ({ c0, block, partOf, vote, until }) => {
+      await vote(1, transfer);
+      const propose = c0.backend.propose.bind(c0.backend);
+      c0.backend.propose = async (request) => {
+        const { topic, body } = request.shardEntry ?? {};
+        if (topic === "commit" && commitCommandWire.decode(body).chainVote?.id === 2n) {
+          await block({ outcomes: [anOutcome(1, true)] });
+        }
+        return propose(request);
+      };
+      await block({ parts: [aPart(2, transfer)] });
+      await until(() => partOf(2).stage !== stage.voting);
+      assert.deepEqual([partOf(2).isYes, partOf(2).reason], [false, "held"]);
+    }),
+  );
+
+  it(
+    "is not locked and written again by a root that is restored to before its vote",
+    chained(async ({ c0, c1, sleep, block, ended, values }) => {
+      await c1.put("b=later");
+      restoreRoot(c0);
+      await block({ parts: [aPart(1, { success: [put("b=2")] })] });
+      await sleep(1_000);
+      const answers = [{ id: 1n, isYes: true }];
+      await block({ answers, outcomes: [anOutcome(1, true)], isCurrent: true });
+      await ended();
+      assert.deepEqual(await values("b"), ["b=later"]);
+    }),
+  );
+
+  it(
+    "is written by a shard that is restored to before the vote, except over later writes",
+    chained(async ({ c1, sleep, block, vote, ended, values }) => {
+      const { revision } = c1.backend.machine;
+      await vote(1, { success: [...transfer.success, put("f=2")] });
+      await sleep(100);
+      restore(c1, revision);
+      await c1.put("f=later");
+      await block({ outcomes: [anOutcome(1, true)] });
+      await ended();
+      assert.deepEqual(await values("a", "b", "d", "f"), ["a=2", "b=2", "d=2", "f=later"]);
+    }),
+  );
+
+  it(
+    "is made up for, once and in order, when all shards are restored",
+    chained(async ({ c0, sites, block, ended, values }) => {
+      const revision = Math.max(...sites.map(({ backend }) => backend.machine.revision));
+      for (const site of sites) restore(site, revision);
+      const bound = etcd.boundAnswer.yes;
+      const second = [put("b=3"), del("d"), put("f", { ignoreValue: true })];
+      for (const [id, success] of [
+        [1, transfer.success],
+        [2, second],
+        [1, transfer.success],
+        [2, second],
+      ]) {
+        await block({ parts: [aPart(id, { success, bound })] });
+        await block({ outcomes: [anOutcome(id, true)] });
+        await ended();
+      }
+      assert.deepEqual(await c0.records(), ["a=2", "b=3"]);
+      assert.deepEqual([await values("b"), (await c0.get("b")).version], [["b=3"], 3n]);
     }),
   );
 });

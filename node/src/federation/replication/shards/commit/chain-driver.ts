@@ -72,10 +72,12 @@ export class ChainDriver {
     const earlier = new KeyLocks();
     const isFree = ({ txn }: etcd.ChainPart): boolean =>
       ![...touchedKeys({ txn })].some((range) => earlier.touches(range));
-    for (const { part } of waiting.filter((one) => one.stage === stage.committing)) {
-      if (isFree(part)) this.#once(part.id, () => this.#apply(part));
+    for (const { part, heldAt } of waiting.filter((one) => one.stage === stage.committing)) {
+      if (isFree(part)) this.#once(part.id, () => this.#apply(part, heldAt));
       earlier.hold(part.id, part.txn === undefined ? [] : heldRanges(part.txn));
     }
+    // The chain may have this cluster's vote already, and the shards may have written the part.
+    if (across.isBehind) return;
     const next = waiting.find((one) => one.stage === stage.voting && isFree(one.part));
     if (next !== undefined) this.#once("vote", () => this.#vote(next));
   }
@@ -147,10 +149,14 @@ export class ChainDriver {
     }
   }
 
-  async #apply({ id, txn }: etcd.ChainPart): Promise<void> {
+  async #apply({ id, txn }: etcd.ChainPart, heldAt: number): Promise<void> {
     const success = (txn?.success ?? []).filter(({ requestRange }) => requestRange === undefined);
     if (success.length > 0) {
-      await this.#commit(partKind.apply, { id, txn: { compare: [], success, failure: [] } });
+      await this.#commit(partKind.apply, {
+        id,
+        heldAt,
+        txn: { compare: [], success, failure: [] },
+      });
     }
     await this.#command({ chainApplied: [id] });
   }
@@ -165,9 +171,16 @@ export class ChainDriver {
 
   async #commit(
     kind: number,
-    { id, txn }: { readonly id: bigint; readonly txn: etcd.TxnRequest },
+    {
+      id,
+      txn,
+      heldAt = 0,
+    }: { readonly id: bigint; readonly txn: etcd.TxnRequest; readonly heldAt?: number },
   ): Promise<etcd.TxnResponse> {
-    const partOf = (body: Uint8Array) => ({ kind, body: chainPartWire.encode({ id, txn: body }) });
+    const partOf = (body: Uint8Array) => ({
+      kind,
+      body: chainPartWire.encode({ id, heldAt, txn: body }),
+    });
     const given = { links: this.#links, coordinator: this.#coordinator };
     return (await commitTxn(given, { txn, partOf })).response;
   }
