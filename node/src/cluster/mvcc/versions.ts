@@ -82,8 +82,12 @@ export class Versions {
 
   /** The open revision. Late versions and purges use it up too, although it has no events. */
   get next(): number {
+    return this.#at !== undefined && this.#at.main > this.#revision ? this.#at.main : this.nextOwn;
+  }
+
+  /** The first revision of this store's slot after the last complete one. */
+  get nextOwn(): number {
     const after = this.#revision + 1;
-    if (this.#at !== undefined && this.#at.main >= after) return this.#at.main;
     if (this.numbering === undefined) return after;
     const { stride, slot } = this.numbering;
     return after + ((slot - (after % stride) + stride) % stride);

@@ -1,5 +1,12 @@
 /** One shard's puts of a bulk batch that spans shards. */
-import { emptyBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import {
+  emptyBytes,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
 import {
   bool,
   embedded,
@@ -9,6 +16,7 @@ import {
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { checkPut, ClusterError, keysPerStep, put, storedRules, touchedKeys } from "#cluster/mvcc";
+import { isWritable } from "../commit/is-writable.ts";
 import type { Decision } from "../commit/messages.ts";
 import { leaseLocksOf, type Locks, type Part } from "../commit/part.ts";
 import type { ShardHost } from "../shard-part.ts";
@@ -67,7 +75,8 @@ export class BulkPart implements Part {
     const { batch, subs } = this.#body;
     for (const [index, one] of batch.puts.entries()) {
       keyspace.versions.writeAt({ main: revision, sub: subs[index] ?? 0 });
-      put(keyspace, { ...noPut, ...one });
+      const key = latin1FromBytes(one.key);
+      if (isWritable(this.#host, { key, revision })) put(keyspace, { ...noPut, ...one });
       if ((index + 1) % keysPerStep === 0) yield;
     }
     this.#marks.raise({ client: batch.client, sequence: batch.sequence, revision });

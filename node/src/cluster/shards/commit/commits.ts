@@ -84,7 +84,8 @@ export class Commits implements ShardPart {
   /** All reservations below `below` that wait for the decider have ended. */
   progressOf(decider: string): { readonly below: number; readonly isWaiting: boolean } {
     const first = [...this.prepared.all()].find(({ prepare }) => prepare.decider === decider);
-    const below = first?.reservation ?? this.#host.keyspace.versions.next;
+    // Between the steps of a commit, `versions.next` may be in the decider's slot.
+    const below = first?.reservation ?? this.#host.keyspace.versions.nextOwn;
     return { below, isWaiting: first !== undefined };
   }
 
@@ -110,11 +111,24 @@ export class Commits implements ShardPart {
     if (this.prepared.size === 0) return undefined;
     const { leaseGrant, leaseRevoke } = request;
     if (leaseGrant !== undefined) return this.lockOf(leaseLock(leaseGrant.id));
-    if (leaseRevoke !== undefined) return this.#lockedBy(this.#holderOfLease(leaseRevoke.id));
+    if (leaseRevoke !== undefined) return this.checkLease(leaseRevoke.id);
     return this.checkUnlocked({
       reads: [...touchedKeys(request), ...leaseLocksOf(request)],
       writes: [...writtenRanges(request)],
     });
+  }
+
+  /** Refuses while a part that was prepared by that revision locks the lease or one of its keys. */
+  checkLease(id: bigint, revision: number = Number.POSITIVE_INFINITY): ClusterError | undefined {
+    const lock = leaseLock(id);
+    const isConcerned = ({ from, to }: KeyRange): boolean =>
+      from === lock.from || (this.#host.keyspace.leases.firstKey(id, from) ?? to) < to;
+    for (const part of this.prepared.all()) {
+      if (part.reservation > revision) break;
+      if (part.reads.some(isConcerned) || part.writes.some(isConcerned))
+        return this.#lockedBy(part);
+    }
+    return undefined;
   }
 
   /** Refuses a range in which a prepared part holds any lock. */
@@ -204,6 +218,11 @@ export class Commits implements ShardPart {
   }
 
   *#decide({ id, part: body, votes }: Decide): Work<Result<Decision, ClusterError>> {
+    // The commits of a slot that is not in the map are forgotten.
+    const { shards } = this.#shards.state.map;
+    const isKnown = ({ reservation }: Vote): boolean =>
+      shards.some(({ slot }) => slot === reservation % replicaLimits.shardsMax);
+    if (!votes.every(isKnown)) return refused(new ClusterError("REPLICA_MOVING"));
     if (!votes.every(({ reservation }) => this.decisions.mayCommit(reservation))) {
       return refused(new ClusterError("SHARD_TXN_ABORTED"));
     }
@@ -273,15 +292,6 @@ export class Commits implements ShardPart {
   #advance(revision: number): void {
     const { versions } = this.#host.keyspace;
     if (revision > versions.revision) versions.skipTo(revision);
-  }
-
-  #holderOfLease(id: bigint): Prepared | undefined {
-    let holder = this.prepared.holderOf(leaseLock(id));
-    for (const key of this.#host.keyspace.leases.keysOf(id)) {
-      holder ??= this.prepared.holderOf({ from: key, to: `${key}\0` });
-      if (holder !== undefined) break;
-    }
-    return holder;
   }
 
   #lockedBy(holder: Prepared | undefined): ClusterError | undefined {

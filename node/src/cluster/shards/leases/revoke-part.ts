@@ -63,14 +63,15 @@ export class RevokePart implements Part {
     const { keyspace } = this.#host;
     const { id } = this.#lease;
     if (!this.#isHeld) return;
-    const own = new Map(this.#ranges().map((range) => [range.from, range]));
-    let sub = 0;
-    for (const { first, count } of revokeVoteWire.decode(verdict, storedRules).runs) {
-      const range = own.get(first);
-      sub += count;
-      if (range === undefined) continue;
-      keyspace.versions.writeAt({ main, sub: sub - count });
+    const { runs } = revokeVoteWire.decode(verdict, storedRules);
+    let used = 0;
+    // A move of other keys may have split or joined this shard's ranges since the vote.
+    for (const range of this.#ranges()) {
+      const earlier = runs.filter(({ first }) => first <= range.from).slice(0, -1);
+      const start = earlier.reduce((sum, { count }) => sum + count, 0);
+      keyspace.versions.writeAt({ main, sub: Math.max(start, used) });
       yield* deleteIn(this.#host, { id, range });
+      used = keyspace.versions.present.sub;
     }
     yield* removeLease(this.#host, id);
   }

@@ -2,11 +2,13 @@ import assert from "node:assert/strict";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { alarmType } from "#cluster/mvcc";
-import { commitCommandWire } from "#cluster/shards";
+import { replicaLimits } from "#cluster/replicas";
+import { commitCommandWire, partKind } from "#cluster/shards";
+import { ask } from "../../../../src/federation/replication/shards/commit/ask.ts";
 import { isEqual } from "../../../cluster/machine/cross-cluster/a-height.ts";
-import { activeActive, federated, keyOf, recordOf } from "../a-federation.ts";
+import { activeActive, federated, keyOf, putOf, recordOf } from "../a-federation.ts";
 import { moveAsBefore } from "../older-move.ts";
-import { addUsers } from "../leases/a-client.ts";
+import { addUsers, clientOf } from "../leases/a-client.ts";
 import { administer, del, get, keysOf, put, threeShards } from "./three-shards.ts";
 
 const commitsOf = ({ backend }) => backend.machine.shards.commits;
@@ -239,4 +241,89 @@ describe("a transaction across shards", () => {
       { old: ["c2"] },
     ),
   );
+
+  it(
+    "reports progress in its own slot while it applies another shard's revision",
+    threeShards(async (federation) => {
+      const { c1, c2, isolate } = federation;
+      await c2.backend.propose({ revisionFloor: c2.backend.machine.revision + 1_000_000 });
+      intercept(c2, ({ decide }) => decide && isolate(c2));
+      const many = Array.from({ length: 40 }, (_, at) => put(`b${at}=1`));
+      await c2.txn({ success: [...many, put("d=1")] });
+      const [{ reservation, prepare }] = commitsOf(c1).prepared.all();
+      const finishes = [commitsOf(c2).decisions.inquire({ id: prepare.id, reservation })];
+      const body = commitCommandWire.encode({ ...commitCommandWire.empty(), finishes });
+      const request = {
+        ...etcd.internalRaftRequestWire.empty(),
+        shardEntry: { topic: "commit", body },
+      };
+      const slots = new Set();
+      for (const _ of c1.backend.machine.applyBefore(request)) {
+        slots.add(commitsOf(c1).progressOf("id-c0").below % replicaLimits.shardsMax);
+      }
+      assert.deepEqual([...slots], [reservation % replicaLimits.shardsMax]);
+    }),
+  );
+
+  it(
+    "is not decided by a shard that has yet to hear of a participant",
+    threeShards(async ({ c2 }) => {
+      const part = { kind: partKind.txn, body: new Uint8Array() };
+      const decide = { id: 1, part, votes: [{ reservation: 5_127, vote: new Uint8Array() }] };
+      const asked = ask(c2.replicator.sharding.links, { shard: "id-c2", command: { decide } });
+      await assert.rejects(asked, { code: "REPLICA_MOVING" });
+    }),
+  );
+
+  it(
+    "revokes all keys of a lease although a range between them moves meanwhile",
+    threeShards(async ({ c0, c1, c2, network, until }) => {
+      const lease = await clientOf(c2).grant();
+      for (const record of ["b1=1", "b9=1"]) await clientOf(c1).put(record, lease);
+      const cut = () => network.cut((one, other) => one !== "id-c0" && other !== "id-c0");
+      intercept(c2, ({ decide }) => decide && cut());
+      await clientOf(c2).revoke(lease);
+      await administer(c0, { action: "move", shard: "c0", prefix: keyOf("b5") });
+      network.heal();
+      await until(() => commitsOf(c1).prepared.size === 0);
+      assert.deepEqual(await c0.records(), []);
+    }),
+  );
+
+  it(
+    "is in the keys of its lease once it is acknowledged",
+    threeShards(async (federation) => {
+      const { c1, c2, isolate, network } = federation;
+      const client = clientOf(c1);
+      const lease = await client.grant();
+      intercept(c2, ({ decide }) => decide && isolate(c2));
+      await c2.txn({ success: [put("b=1", { lease }), put("d=1")] });
+      const time = () => client.call("/LeaseTimeToLive", { id: lease, keys: true });
+      await assert.rejects(time(), { code: "KEY_LOCKED", message: /c2$/ });
+      network.heal();
+      assert.equal((await time()).keys.length, 1);
+    }),
+  );
+
+  for (const [name, write] of Object.entries({
+    transaction: (site) => site.txn(both),
+    "bulk batch": (site) => {
+      const batch = { client: 5n, sequence: 1n, puts: [putOf("b=2"), putOf("d=2")] };
+      return clientOf(site).stream("/Ingest", [etcd.PackedBatch.from(batch)]);
+    },
+  })) {
+    it(
+      `keeps a later version from a forced promotion, as a ${name}`,
+      threeShards(async ({ c1, c2, isolate, network, until }) => {
+        intercept(c2, ({ decide }) => decide && isolate(c2));
+        await write(c2);
+        // A new home's write, which no lock stops.
+        commitsOf(c1).checkFree = () => undefined;
+        await c1.backend.propose({ put: putOf("b=later"), revisionFloor: 2 ** 32 });
+        network.heal();
+        await until(() => commitsOf(c1).prepared.size === 0);
+        assert.equal(recordOf(await c1.get("b")), "b=later");
+      }),
+    );
+  }
 });

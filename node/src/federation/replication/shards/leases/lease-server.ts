@@ -2,7 +2,7 @@
 import { assert, defined, type Work } from "@pyralog/chain/base";
 import { checkLeaseKeys } from "#cluster/auth";
 import { ClusterError, keysPerStep, requestLimits, storedRules } from "#cluster/mvcc";
-import { sharedLeaseLimits as limits, type LeaseRecord } from "#cluster/shards";
+import { reservationEnded, sharedLeaseLimits as limits, type LeaseRecord } from "#cluster/shards";
 import { linkLimits } from "../../limits.ts";
 import { hasCode, type Parts } from "../../parts.ts";
 import { revokeShared, type LeaseParts } from "./lease-commits.ts";
@@ -54,7 +54,7 @@ export class LeaseServer {
     if (!isRenewal) await this.#parts.member.readBarrier();
     if (action === "find")
       return { leases: call.ids.flatMap((one) => this.#recordOf(one.id) ?? []) };
-    if (action === "keys") return this.#keys(call);
+    if (action === "keys") return this.#applied(id).then(() => this.#keys(call));
     if (action === "list") return this.#parts.inSlices(this.#list(call));
     if (action !== "check") return this.#answerAsHome(call);
     this.#check(call, "write");
@@ -159,6 +159,17 @@ export class LeaseServer {
     const who = { username: user, authRevision: auth.revision };
     const error = checkLeaseKeys({ access: auth.access, who, leases }, { id, kind });
     if (error !== undefined) throw error;
+  }
+
+  /** A transaction may be acknowledged before it is applied here. @throws ClusterError */
+  async #applied(id: bigint): Promise<void> {
+    const parts = this.#parts;
+    const { revision } = parts.member.machine;
+    const endMs = parts.monotonicMs + linkLimits.forwardMsMax / 2;
+    for (let error; (error = parts.member.machine.shards.commits.checkLease(id, revision));) {
+      if (parts.monotonicMs >= endMs || parts.isClosed) throw error;
+      await parts.changed(reservationEnded);
+    }
   }
 
   #keys(call: LeaseCall): Reply {
