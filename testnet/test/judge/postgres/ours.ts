@@ -18,7 +18,7 @@ const orders = [
 const tables = {
   orders: "customer text not null, total decimal(18,2), placed timestamp",
   samples: definition,
-  salaries: "amount integer, xmin double",
+  salaries: 'amount integer, xmin double, "system xmin" text',
 };
 const users = [
   "user add root:secret",
@@ -27,6 +27,7 @@ const users = [
   "role grant-permission sales --prefix read /orders/",
   "role grant-permission sales --prefix read /samples/",
   "user add ada:lovelace",
+  "user add pg_monitor:metrics",
   "user grant-role ada sales",
   "auth enable",
 ];

@@ -148,6 +148,12 @@ describe("the PostgreSQL protocol", () => {
       assert.deepEqual(await firstOf(users[0], traces), ["0", "0", "0", "0", "ada"]);
     });
 
+    it("takes a user who has the name of a built-in role", async () => {
+      const user = { user: "pg_monitor", password: "metrics" };
+      const text = "select current_user, count(*) from pg_tables where schemaname = 'public'";
+      assert.match(await psql(user, text), /^pg_monitor\|0$/m);
+    });
+
     for (const [text, code] of Object.entries({
       "select set_config('session_authorization', 'pyralog', true)": "42501",
       "select set_config_as_superuser('role', 'pyralog', true) from pg_am": "42501",

@@ -18,7 +18,7 @@ const settings = [
   "max_locks_per_transaction=512",
   "max_wal_size=32MB",
 ];
-/** PostgreSQL reserves these names, but a record's field may have them. */
+/** PostgreSQL reserves these names, but a field may have them. */
 const systemColumns = new Set(["tableoid", "xmin", "xmax", "cmin", "cmax", "ctid"]);
 
 /** `set_config` could take the superuser's role back. asyncpg calls it to turn JIT off. */
@@ -124,6 +124,8 @@ export class Catalog {
     return `
       ${hidden.length === 0 ? "" : `drop table ${hidden.map(inPublic).join(", ")};`}
       ${rename("postgres", user === owner ? `${owner}_owner` : owner)}
+      update pg_authid set rolname = rolname || '_builtin'
+        where starts_with(rolname, 'pg_') and rolname = ${literal(user)};
       ${rename("reader", user)}
       update pg_database set datname = ${literal(database)};
       set local session authorization ${quoted(user)};
@@ -142,7 +144,7 @@ function definitionOf({ name, comment, columns, primaryKey, indexes }: CatalogTa
     .filter((column) => systemColumns.has(column.name))
     .map(
       (column) => `
-        update pg_attribute set attname = 'system ' || attname
+        update pg_attribute set attname = chr(1) || attname
           where attrelid = ${literal(table)}::regclass and attname = ${literal(column.name)};
         alter table ${table} rename ${provisional(column.name)} to ${quoted(column.name)};`,
     );
