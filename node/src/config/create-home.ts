@@ -8,6 +8,7 @@ import { createAgentKey, jsonFromAgentKey, type AgentKey } from "./agent-key.ts"
 import { ConfigError } from "./config-error.ts";
 import { homePaths } from "./home.ts";
 import { jsonFromNodeKey, jsonFromValidatorKey, type NodeKey, type ValidatorKey } from "./keys.ts";
+import { postgresAddressOfNewHome } from "./listeners/postgres-settings.ts";
 import { syncDirectory } from "./replace-file.ts";
 import { tomlFromSettings, type Overrides } from "./toml.ts";
 
@@ -29,8 +30,12 @@ export interface NewHome {
 export async function createHome(options: NewHome): Promise<void> {
   const paths = homePaths(options.home);
   const { agentKey = createAgentKey() } = options;
-  // Not the initial value, which an older home without this setting must keep.
-  const settings = { "cluster.quota_bytes": 0, ...options.settings };
+  // Not the initial values, which an older home without these settings must keep.
+  const settings = {
+    "cluster.quota_bytes": 0,
+    "sql.postgres_laddr": postgresAddressOfNewHome,
+    ...options.settings,
+  };
   const files: readonly (readonly [path: string, text: string, mode: number])[] = [
     [paths.configToml, tomlFromSettings("config.toml", settings), 0o644],
     [paths.appToml, tomlFromSettings("app.toml", options.settings), 0o644],

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { init, validateConfig } from "#commands";
@@ -28,6 +28,16 @@ describe("pyralogd init --mode", () => {
     );
     assert.deepEqual(keys(), before);
     assert.match(await validateConfig(home), /genesis of shop-1/);
+  });
+
+  it("opens the PostgreSQL port in a new home, but not in an older one", async () => {
+    await init({ home, settings: { mode: "single" } });
+    const postgres = () => loadConfig({ home }).sql.postgres;
+    assert.deepEqual([postgres().listen?.port, postgres().isMovable], [5432, true]);
+    writeFileSync(homePaths(home).configToml, 'mode = "single"\n[sql]\naccess = "on"\n');
+    assert.equal(postgres().listen, undefined);
+    await init({ home, settings: { mode: "federated" } });
+    assert.equal(postgres().listen, undefined);
   });
 
   it("leaves an existing home alone without a later mode", async () => {

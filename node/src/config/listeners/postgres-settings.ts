@@ -4,21 +4,23 @@ import { tcpAddressOrNoneFromText, type TcpAddress } from "../values.ts";
 export interface PostgresConfig {
   /** Undefined if the PostgreSQL protocol is off. */
   readonly listen: TcpAddress | undefined;
-  /** The default address gives way to a PostgreSQL server, and to other nodes on the machine. */
+  /** A new home's address gives way to a PostgreSQL server, and to other nodes on the machine. */
   readonly isMovable: boolean;
   readonly connectionsMax: number;
 }
 
 const place = { file: "config.toml", section: "sql" } as const;
 const addressDefault = { host: "127.0.0.1", port: 5432 } as const;
+export const postgresAddressOfNewHome = `tcp://${addressDefault.host}:${addressDefault.port}`;
 
 export function postgres(read: ReadSetting): PostgresConfig {
   const listen = read(
     place,
     text("postgres_laddr", {
-      initial: `tcp://${addressDefault.host}:${addressDefault.port}`,
-      about: "Address for PostgreSQL's clients; empty disables it. The default moves if taken.",
-      wanted: 'write an address such as "tcp://127.0.0.1:5432", or "" for none',
+      // An upgraded node must not take the port of the machine's PostgreSQL, which may start later.
+      initial: "",
+      about: "Address for PostgreSQL's clients; empty disables it. A new home has 127.0.0.1:5432.",
+      wanted: `write an address such as "${postgresAddressOfNewHome}", or "" for none`,
       parse: tcpAddressOrNoneFromText,
     }),
   );
