@@ -49,6 +49,10 @@ describe("tables", () => {
   const run = ([name, words = {}], options = {}) =>
     wallet.run((context) => commands[name](context, { endpoint, ...words }), options);
   const json = async (command) => JSON.parse((await run(command, { json: true })).out);
+  const post = async (route, body) => {
+    const request = { method: "POST", body: JSON.stringify(body) };
+    return (await fetch(`http://${endpoint}/v3/tables/${route}`, request)).json();
+  };
 
   it("are created, shown, altered and dropped, and say which records do not fit", async () => {
     await data.put("/o/1", '{"customer":"ada","total":1.5}');
@@ -85,8 +89,8 @@ They stay as they are, such fields read as NULL, and their next write must fit.
 
   it("refuse bad requests with advice", async () => {
     await run(["createTable", orders]);
-    const file = join(wallet.home, "orders.jsonl");
-    writeFileSync(file, JSON.stringify({ key: "/o/1", value: "{}" }));
+    const file = join(wallet.home, "orders.csv");
+    writeFileSync(file, 'key,value\n/o/é,{}\n/o/1,"{""customer"":""a""}"\n');
     for (const [command, message] of [
       [["createTable", orders], /has this name already: orders\. Change it/],
       [["createTable", { ...orders, name: "b", columns: "a text, b" }], /column 2 needs a name/],
@@ -96,7 +100,7 @@ They stay as they are, such fields read as NULL, and their next write must fit.
       [["alterTable", { ...unchanged, drop: ["x"] }], /no column "x"/],
       [["dropIndex", { table: "orders", column: "total" }], /has no index on "total"/],
       [["putRecord", { key: "/o/1", value: '{"customer":1}' }], /"customer" must be a string/],
-      [["importRecords", { file }], /"customer" must not be missing .*key "\/o\/1"/],
+      [["importRecords", { file }], /"customer" must not be missing .*"\/o\/é"\) at line 2\./],
       [finding("customer"), /a condition is one argument/],
       [finding("x=1"), /no column "x"/],
       [finding("total>much"), /the value for "total" must be a number/],
@@ -159,6 +163,32 @@ They stay as they are, such fields read as NULL, and their next write must fit.
       indexes.map(({ state, keysDone }) => `${state} ${keysDone}`),
       ["ready 41", "ready 41"],
     );
+  });
+
+  it("are served by the JSON gateway, which refuses unknown fields", async () => {
+    const table = { name: "t", prefix: btoa("/o/"), columns: [{ name: "a", type: "int" }] };
+    const misspelt = await post("create", { ...table, strict: true });
+    assert.match(misspelt.message, /^unknown field "strict": expected name, .* is_strict/);
+    const nested = await post("create", { ...table, columns: [{ name: "a", not_null: true }] });
+    assert.match(nested.message, /^unknown field "not_null"/);
+    await post("create", { ...table, isStrict: true });
+    await assert.rejects(data.put("/o/1", '{"a":"x"}'), /"a" must be an integer/);
+    await data.put("/o/1", '{"a":1}');
+    await data.put("/o/2", '{"a":2}');
+
+    const index = { table: "t", column: "a" };
+    assert.equal((await post("createindex", index)).tables[0].indexes[0].column, "a");
+    const conditions = [{ column: "a", operator: ">", value: "1" }];
+    const { result } = await post("find", { table: "t", conditions, limit: 1 });
+    assert.deepEqual([result.kvs.length, atob(result.kvs[0].key)], [1, "/o/2"]);
+    const huge = await post("find", { table: "t", limit: String(2n ** 63n) });
+    assert.match(huge.error.message, /field limit: expected an integer from 0/);
+    await post("dropindex", index);
+    await post("alter", { name: "t", strictness: { is_strict: false } });
+    const listed = { ...table, columns: [{ name: "a", type: "integer" }] };
+    assert.deepEqual((await post("list", {})).tables, [listed]);
+    await post("drop", { name: "t" });
+    assert.equal((await post("list", {})).tables, undefined);
   });
 
   it("fail an actor's turn whose state does not fit, and let it go on", async () => {

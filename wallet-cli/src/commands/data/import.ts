@@ -114,8 +114,12 @@ function interrupted(
   const lines = batch.map(({ line }) => line);
   const [first, last] = [Math.min(...lines), Math.max(...lines)];
   const place = first === last ? `line ${first}` : `lines ${first} to ${last}`;
+  const misfit = batch.find(({ key }) =>
+    cause.message.endsWith(`, key "${Buffer.from(key, "latin1").toString()}")`),
+  );
+  const where = misfit === undefined ? `(in the batch of ${place})` : `at line ${misfit.line}`;
   const message =
-    `${cause.message} (in the batch of ${place}). The first ${recordsText(done)} and perhaps ` +
+    `${cause.message} ${where}. The first ${recordsText(done)} and perhaps ` +
     "some later ones are stored; importing the file again is safe";
   return new ChainError({ code: cause.code, message, facts: cause.facts, cause });
 }

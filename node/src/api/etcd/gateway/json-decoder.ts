@@ -9,7 +9,8 @@ import { invalidRequest, messageFromJson } from "./message-from-json.ts";
 const limits = etcdLimits.json;
 const [quote, backslash, comma, openBrace] = [0x22, 0x5c, 0x2c, 0x7b];
 const [openers, closers] = [new Set([0x7b, 0x5b]), new Set([0x7d, 0x5d])];
-const whitespace = new Set([0x20, 0x09, 0x0a, 0x0d]);
+/** Whitespace, and the byte-order mark of a body that was saved on Windows. */
+const padding = new Set([0x20, 0x09, 0x0a, 0x0d, 0xef, 0xbb, 0xbf]);
 
 export class JsonDecoder implements Decoder {
   readonly #wire: Message<unknown>;
@@ -65,7 +66,7 @@ export class JsonDecoder implements Decoder {
     const json = concatBytes(this.#parts);
     [this.#parts, this.#partBytes, this.#values] = [[], 0, 0];
     const open = (): Uint8Array => {
-      const message = messageFromJson(this.#wire, json);
+      const message = messageFromJson(this.#wire, json.subarray(json.indexOf(openBrace)));
       if (message.length <= etcdLimits.messageBytesMax) return message;
       throw tooLarge(message.length, etcdLimits.messageBytesMax);
     };
@@ -89,7 +90,7 @@ export class JsonDecoder implements Decoder {
 
   /** Tracks nesting for a byte outside strings; returns true if it closes the object. */
   #endsAt(byte: number): boolean {
-    if (this.#depth === 0 && byte !== openBrace && !whitespace.has(byte)) {
+    if (this.#depth === 0 && byte !== openBrace && !padding.has(byte)) {
       throw invalidRequest("invalid JSON: a request is an object");
     }
     if (closers.has(byte)) return --this.#depth === 0;

@@ -60,7 +60,7 @@ function scalarText({ content, enumNames }: JsonField, reader: Reader): string {
     return `"${Buffer.from(buffer, byteOffset, length).toString("base64")}"`;
   }
   if (content === "int64") return `"${reader.int64()}"`;
-  if (content === "uint64") return `"${reader.uint64()}"`;
+  if (content === "uint64" || content === "safeUint64") return `"${reader.uint64()}"`;
   if (content === "string") return JSON.stringify(reader.string());
   if (content === "bool") return String(reader.bool());
   if (content === "uint32") return String(reader.uint32());

@@ -1,6 +1,7 @@
 /**
  * Reads a request as protobuf's JSON mapping does. As with etcd, unknown fields and unknown names
  * of enumeration values are skipped: Patroni, for one, sends a field of its own with every request.
+ * Our own messages refuse unknown fields, or a misspelt `is_strict` would make a lenient table.
  */
 import { assert } from "@pyralog/chain/base";
 import type { Message } from "@pyralog/chain/codec";
@@ -17,7 +18,9 @@ class Digits {
   }
 }
 
-const integerTypes: ReadonlySet<unknown> = new Set(["int32", "int64", "uint64"]);
+const integerTypes: ReadonlySet<unknown> = new Set(["int32", "int64", "uint64", "safeUint64"]);
+/** `sql/query` was released with etcd's rule. */
+const refusesUnknown = /^pyralog\.cluster\.v1\.(?!SqlRequest$|ShardRevision$)/;
 const numberPattern =
   /^(?<whole>-?(?:0|[1-9]\d{0,63}))(?:\.(?<fraction>\d{1,64}))?(?:[eE](?<exponent>[+-]?\d{1,2}))?$/;
 
@@ -45,6 +48,7 @@ function objectFrom(wire: Message<unknown>, json: unknown): unknown {
   if (typeof json !== "object" || json === null || Array.isArray(json) || json instanceof Digits) {
     throw invalidRequest(`invalid value for ${wire.name}: expected an object`);
   }
+  assertKnown(wire, json);
   const entries: [string, unknown][] = [];
   let alternative: JsonField | undefined;
   for (const field of jsonFieldsOf(wire).values()) {
@@ -58,6 +62,16 @@ function objectFrom(wire: Message<unknown>, json: unknown): unknown {
     if (value !== undefined) entries.push([field.property, value]);
   }
   return Object.assign({}, wire.empty(), Object.fromEntries(entries));
+}
+
+function assertKnown(wire: Message<unknown>, json: object): void {
+  if (!refusesUnknown.test(wire.name)) return;
+  const fields = [...jsonFieldsOf(wire).values()];
+  for (const given of Object.keys(json)) {
+    if (fields.some(({ name, property }) => given === name || given === property)) continue;
+    const known = fields.map(({ name }) => name).join(", ");
+    throw invalidRequest(`unknown field ${JSON.stringify(given.slice(0, 64))}: expected ${known}`);
+  }
 }
 
 /** `null` stands for an absent field. */
@@ -87,6 +101,7 @@ function valueFrom(field: JsonField, json: unknown): unknown {
     if (typeof json === "boolean") return json;
     throw invalidValue(field, "true or false");
   }
+  if (content === "safeUint64") return Number(integerFrom(field, json));
   if (enumNames === undefined) return integerFrom(field, json);
   if (typeof json !== "string") return Number(integerFrom(field, json));
   return [...enumNames].find(([, name]) => name === json)?.[0];

@@ -56,6 +56,15 @@ const services: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "auth/user/revoke": "UserRevokeRole",
   },
   "pyralog.cluster.v1.Sql": { "sql/query": "Query", "sql/infercolumns": "InferColumns" },
+  "pyralog.cluster.v1.Tables": {
+    "tables/create": "Create",
+    "tables/alter": "Alter",
+    "tables/drop": "Drop",
+    "tables/list": "List",
+    "tables/createindex": "CreateIndex",
+    "tables/dropindex": "DropIndex",
+    "tables/find": "Find",
+  },
   "v3lockpb.Lock": { "lock/lock": "Lock", "lock/unlock": "Unlock" },
   "v3electionpb.Election": {
     "election/campaign": "Campaign",

@@ -37,6 +37,11 @@ describe("etcd's messages as JSON", () => {
     assert.equal(jsonOf(etcd.hashResponseWire, { hash: 7 }), '{"hash":7}');
   });
 
+  it("may have a byte-order mark and Windows line ends", () => {
+    const request = decoded(etcd.tableRequestWire, '\uFEFF{\r\n"name": "a"\r\n}\r\n');
+    assert.deepEqual(request, { name: "a" });
+  });
+
   it("are read back as they were written, however the bytes are cut", () => {
     const wire = etcd.authRoleGetResponseWire;
     const perm = fc.record({
