@@ -118,8 +118,10 @@ function interrupted(
     cause.message.endsWith(`, key "${Buffer.from(key, "latin1").toString()}")`),
   );
   const where = misfit === undefined ? `(in the batch of ${place})` : `at line ${misfit.line}`;
-  const message =
-    `${cause.message} ${where}. The first ${recordsText(done)} and perhaps ` +
-    "some later ones are stored; importing the file again is safe";
+  const stored =
+    done === 0
+      ? "Some records may be stored"
+      : `The first ${recordsText(done)} and perhaps some later ones are stored`;
+  const message = `${cause.message} ${where}. ${stored}; importing the file again is safe`;
   return new ChainError({ code: cause.code, message, facts: cause.facts, cause });
 }
