@@ -194,7 +194,7 @@ describe("shards", () => {
 
   for (const [lost, survivor, when, kept] of [
     ["c2", "c1", "before the handover", ({ c1 }) => transferAt(c1) !== undefined],
-    ["c2", "c1", "after the handover", ({ c1 }) => !isServedBy(c1)],
+    ["c2", "c1", "after the handover", ({ c1 }) => isServedBy(c1) === false],
     ["c1", "c2", "after the copy", ({ c2 }) => transferAt(c2)?.bytes > 0],
   ] as const) {
     it(

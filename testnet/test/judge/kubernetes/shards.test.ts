@@ -60,7 +60,7 @@ async function watch(resource, resourceVersion) {
 /** Creates, patches and deletes each object in turn. Resolves with the events that it caused. */
 async function change(resource, isOver) {
   const [caused, existing] = [[], new Map()];
-  for (let turn = 0; !isOver(); turn++) {
+  for (let turn = 0; isOver() === false; turn++) {
     const name = names[turn % names.length];
     const path = `${pathOf(resource)}/${name}`;
     const labels = { turn: String(turn) };
@@ -132,7 +132,7 @@ describe("a kube-apiserver on three shards", () => {
     for (const [at, events] of watches.entries()) {
       await eventually(() => assert.ok(events.length >= caused[at].length));
       const heard = events.map(({ type, object }) =>
-        type === "DELETED" ? `${type} ${object.metadata.name}` : `${type} ${versionOf(object)}`,
+        [type, type === "DELETED" ? object.metadata.name : versionOf(object)].join(" "),
       );
       assert.deepEqual(heard, caused[at]);
     }

@@ -127,7 +127,10 @@ export class Moves implements ShardPart {
   }
 
   *#apply(command: MoveCommand): Work<Refusal> {
-    if (command.purge) return void (yield* this.#purge(() => true, moveLimits.batchVersions));
+    if (command.purge) {
+      yield* this.#purge(() => true, moveLimits.batchVersions);
+      return undefined;
+    }
     const { transfer } = this;
     const { number, copy } = command;
     if (number !== this.#shards.state.map.move?.number) return outdated();
@@ -138,7 +141,10 @@ export class Moves implements ShardPart {
   }
 
   #applyAtSource(transfer: Transfer, command: MoveCommand): Refusal {
-    if (command.resume) return void this.#host.replicas.changeShard({ isPaused: false });
+    if (command.resume) {
+      this.#host.replicas.changeShard({ isPaused: false });
+      return undefined;
+    }
     if (!this.#isOpen) return outdated();
     const lock = this.#host.lockOf(rangeFromSpan(transfer.span));
     if (this.#shards.isHandedOver) return undefined;
@@ -198,7 +204,8 @@ export class Moves implements ShardPart {
     this.#host.endRevision();
     if (batch.isLast) this.#neighbours.marks.merge(batch.bulkMarks);
     const copied = { ...transfer, cursor, history, keys, bytes };
-    return batch.isLast ? this.#serve(copied) : void this.#save({ transfer: copied });
+    this.#save({ transfer: copied });
+    return batch.isLast ? this.#serve(copied) : undefined;
   }
 
   #serve(transfer: Transfer): undefined {

@@ -35,6 +35,7 @@ function after(parts, moves) {
 }
 
 const on = (...shards) => shards.map((shard) => ({ shard }));
+const fixedIn = (parts) => parts.filter(({ isMovable }) => isMovable === false);
 const shardsOf = (parts) => parts.map(({ shard }) => shard).join("");
 
 const arbitraryParts = fc.array(
@@ -81,7 +82,7 @@ describe("planBalance", () => {
       for (let parts = first, moves; (moves = planned(parts, { shards: 4 })).length > 0;) {
         assert.ok(!seen.has(shardsOf(parts)) && seen.add(shardsOf(parts)).size < 50);
         const next = after(parts, moves);
-        assert.ok(next.every((part, at) => part.isMovable || part.shard === parts[at].shard));
+        assert.equal(shardsOf(fixedIn(next)), shardsOf(fixedIn(parts)));
         parts = next;
       }
     });
@@ -91,7 +92,8 @@ describe("planBalance", () => {
   it("empties a draining shard, and gives it nothing", () => {
     const property = fc.property(arbitraryParts, (parts) => {
       const left = after(parts, planned(parts, { shards: 4, draining: ["2"] }));
-      assert.ok(left.every(({ shard, isMovable }) => shard !== 2 || !isMovable));
+      const drained = left.filter(({ shard }) => shard === 2);
+      assert.deepEqual(drained, fixedIn(drained));
     });
     fc.assert(property);
   });

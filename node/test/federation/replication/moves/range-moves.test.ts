@@ -15,7 +15,7 @@ const shardsAt = ({ backend }) => backend.machine.replicas.routes.shards;
 /** `a` is the prefix /p/a, and `a-c` a range. */
 function move(site, [keys, shard]) {
   const [from, to] = keys.split("-");
-  const end = to ? keyOf(to) : emptyBytes;
+  const end = to === undefined || to === "" ? emptyBytes : keyOf(to);
   const asked = to === undefined ? { prefix: keyOf(from) } : { span: { key: keyOf(from), end } };
   return administer(site, { action: "move", shard, ...asked });
 }
@@ -40,7 +40,7 @@ function intercept({ backend }, before) {
 /** The longest time that one of the site's puts took, once `isOver`. */
 async function longestPut({ world }, { site, isOver }) {
   let longestMs = 0;
-  while (!isOver()) {
+  while (isOver() === false) {
     const startMs = world.nowMs;
     await site.put("b-timed=1");
     longestMs = Math.max(longestMs, world.nowMs - startMs);
@@ -179,7 +179,7 @@ describe("a move", () => {
       await fill(c1, { name: "b", count: 2500 });
       const seen = [];
       intercept(c2, async ({ copy }) => {
-        if (copy === undefined || copy.from.isCatchingUp) return;
+        if (copy === undefined || copy.from.isCatchingUp === true) return;
         await sleep(22_000);
         seen.push((await administer(c1, { action: "progress" })).progress);
       });
@@ -202,7 +202,7 @@ describe("a move", () => {
       intercept(c2, () => sleep(100));
       const moved = move(c0, ["b", "c2"]);
       let count = 0;
-      while (!shardsAt(c2).owns({ from: "/p/b", to: "/p/c" })) {
+      while (shardsAt(c2).owns({ from: "/p/b", to: "/p/c" }) === false) {
         await c1.put(`b=${value}`);
         assert.ok(++count < 400);
         await sleep(20);
@@ -235,7 +235,7 @@ describe("a move", () => {
     "hands over while the root is down",
     threeShards(async ({ c0, c1, c2, isolate, until, network }) => {
       await c1.put("b=1");
-      intercept(c1, ({ release }) => release && isolate(c0));
+      intercept(c1, ({ release }) => release === true && isolate(c0));
       const moved = move(c0, ["b", "c2"]);
       await until(() => movesAt(c2).transfer?.isServed);
       await c1.put("b=2");
@@ -263,7 +263,7 @@ describe("a move", () => {
     threeShards(async ({ c0, c1, c2 }) => {
       await c1.put("b=1");
       const alarm = { action: etcd.alarmAction.activate, memberId: 1n, alarm: alarmType.noSpace };
-      intercept(c1, ({ release }) => release && c2.backend.propose({ alarm }));
+      intercept(c1, ({ release }) => release === true && c2.backend.propose({ alarm }));
       await assert.rejects(move(c0, ["b", "c2"]), /no room/);
       await c0.put("b=2");
       assert.equal((await c2.get("b")).version, 2n);
@@ -298,18 +298,18 @@ describe("a move", () => {
     "is cancelled if its source is restored, which accepts no write until that is settled",
     threeShards(async ({ c0, c1, c2, sleep }) => {
       await c1.put("b=1");
-      let written;
+      const written = [];
       intercept(c2, async ({ copy }) => {
-        if (copy === undefined || written !== undefined) return;
+        if (copy === undefined || written.length > 0) return;
         c1.backend.machine.load([replicasRestoredNote.key, replicasRestoredNote.value]);
         c1.backend.machine.replicas.loaded();
         await c1.backend.propose({ id: 1n });
         assert.equal(shardsAt(c1).owns({ from: "/p/b", to: "/p/c" }), false);
-        written = c1.put("b=2");
+        written.push(c1.put("b=2"));
         await sleep(1);
       });
       await assert.rejects(move(c0, ["b", "c2"]), /c1 was restored during the move/);
-      await written;
+      await Promise.all(written);
       await move(c0, ["b", "c2"]);
       assert.deepEqual(await c0.records(), ["b=2"]);
     }),

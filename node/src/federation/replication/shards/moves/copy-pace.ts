@@ -29,7 +29,10 @@ export class CopyPace {
     const batches = ++this.#round.batches;
     if (!next.isCatchingUp || (!isCaughtUp && next.main <= this.#round.revision)) return;
     if (batches > 1 && batches > shrinkMin * this.#batchesBefore) {
-      this.#pauseMs = Math.min(2 * this.#pauseMs || moveLimits.pauseMs, moveLimits.pauseMsMax);
+      this.#pauseMs = Math.min(
+        Math.max(2 * this.#pauseMs, moveLimits.pauseMs),
+        moveLimits.pauseMsMax,
+      );
     }
     this.#batchesBefore = this.#round.revision === 0 ? this.#batchesBefore : batches;
     this.#round = { revision: history.revision, batches: 0 };
