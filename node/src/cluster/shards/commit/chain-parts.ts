@@ -79,7 +79,7 @@ export class HoldPart extends ChainPart {
 }
 
 /**
- * Writes only where the keys are still held, so a root that repeats it changes nothing. A shard that
+ * Writes only where the keys are still held, so a root's retry changes nothing. A shard that
  * was restored since the vote may have lost the hold, and writes the keys that have not changed.
  */
 export class ApplyPart extends ChainPart {
