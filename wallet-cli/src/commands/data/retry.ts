@@ -24,6 +24,7 @@ export async function withRetries<Value>(
 
 function isTransient(error: unknown): boolean {
   const isLost = error instanceof ClientError && error.code === "NODE_UNREACHABLE";
-  const isBusy = error instanceof ClientError && error.message.includes("too many requests");
+  const isBusy =
+    error instanceof ClientError && /too many requests|has locked a key/.test(error.message);
   return isLost || isBusy || hasStatus(error, "unavailable") || isTokenStale(error);
 }

@@ -33,8 +33,11 @@ interface ChainHost {
   readonly holds: ChainHolds;
 }
 
-/** The root has compared the transaction's locks with those of all others. */
-const chainLocks = new Set(["KEY_HELD", "KEY_IN_DOUBT", "CHAIN_BEHIND"]);
+/**
+ * The root compares the transaction's locks with those of all others. A hold writes nothing, so it
+ * does not wait for prepared parts that only read its keys.
+ */
+const chainLocks = new Set(["KEY_HELD", "KEY_IN_DOUBT", "CHAIN_BEHIND", "KEY_LOCKED"]);
 
 class ChainPart extends TxnPart {
   readonly isChains = true as const;

@@ -257,4 +257,23 @@ describe("a cross-cluster transaction on several shards", () => {
       assert.deepEqual([await values("b"), (await c0.get("b")).version], [["b=3"], 3n]);
     }),
   );
+
+  it(
+    "locks keys that a prepared part only reads, and writes them after it",
+    chained(async ({ c1, c2, network, block, vote, ended, values }) => {
+      const propose = c2.backend.propose.bind(c2.backend);
+      c2.backend.propose = (request) => {
+        if (request.shardEntry?.topic === "commit") network.cut((one) => one === "id-c2");
+        return propose(request);
+      };
+      await c2.txn({ compare: transfer.compare, success: [put("d=2")] });
+      assert.equal(await vote(1, { success: [put("b=2")] }), "yes");
+      assert.ok(c1.backend.machine.shards.commits.prepared.size > 0);
+      await block({ outcomes: [anOutcome(1, true)] });
+      c2.backend.propose = propose;
+      network.heal();
+      await ended();
+      assert.deepEqual(await values("b", "d"), ["b=2", "d=2"]);
+    }),
+  );
 });
