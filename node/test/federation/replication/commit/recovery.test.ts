@@ -80,7 +80,7 @@ describe("a transaction across shards", () => {
       await c0.backend.propose({ compaction: { revision, physical: false } });
       await administer(c0, { action: "move", shard: "c1", prefix: keyOf("a") });
       const move = () => administer(c0, { action: "move", shard: "c0", prefix: keyOf("b") });
-      const first = move().catch((error) => assert.match(error.message, /c2/));
+      const first = move().catch((error: unknown) => assert.match(String(error), /c2/));
       await sleep(2_000);
       network.heal();
       await first;
@@ -247,7 +247,7 @@ describe("a transaction across shards", () => {
     threeShards(async (federation) => {
       const { c1, c2, isolate } = federation;
       await c2.backend.propose({ revisionFloor: c2.backend.machine.revision + 1_000_000 });
-      intercept(c2, ({ decide }) => decide && isolate(c2));
+      intercept(c2, ({ decide }) => decide !== undefined && isolate(c2));
       const many = Array.from({ length: 40 }, (_, at) => put(`b${at}=1`));
       await c2.txn({ success: [...many, put("d=1")] });
       const [{ reservation, prepare }] = commitsOf(c1).prepared.all();
@@ -281,7 +281,7 @@ describe("a transaction across shards", () => {
       const lease = await clientOf(c2).grant();
       for (const record of ["b1=1", "b9=1"]) await clientOf(c1).put(record, lease);
       const cut = () => network.cut((one, other) => one !== "id-c0" && other !== "id-c0");
-      intercept(c2, ({ decide }) => decide && cut());
+      intercept(c2, ({ decide }) => decide !== undefined && cut());
       await clientOf(c2).revoke(lease);
       await administer(c0, { action: "move", shard: "c0", prefix: keyOf("b5") });
       network.heal();
@@ -296,7 +296,7 @@ describe("a transaction across shards", () => {
       const { c1, c2, isolate, network } = federation;
       const client = clientOf(c1);
       const lease = await client.grant();
-      intercept(c2, ({ decide }) => decide && isolate(c2));
+      intercept(c2, ({ decide }) => decide !== undefined && isolate(c2));
       await c2.txn({ success: [put("b=1", { lease }), put("d=1")] });
       const time = () => client.call("/LeaseTimeToLive", { id: lease, keys: true });
       await assert.rejects(time(), { code: "KEY_LOCKED", message: /c2$/ });
@@ -315,7 +315,7 @@ describe("a transaction across shards", () => {
     it(
       `keeps a later version from a forced promotion, as a ${name}`,
       threeShards(async ({ c1, c2, isolate, network, until }) => {
-        intercept(c2, ({ decide }) => decide && isolate(c2));
+        intercept(c2, ({ decide }) => decide !== undefined && isolate(c2));
         await write(c2);
         // A new home's write, which no lock stops.
         commitsOf(c1).checkFree = () => undefined;

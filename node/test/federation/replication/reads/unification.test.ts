@@ -22,9 +22,9 @@ function olderShards(test) {
       for (const value of [2, 3, 4]) for (const name of "ab") await c0.put(`${name}=${value}`);
       const upgraded = async () => {
         for (const site of [c0, c1]) site.upgrade();
-        await until(() => shardsOf(c0).isUnified && shardsOf(c1).isUnified);
+        await until(() => [c0, c1].every((site) => shardsOf(site).isUnified === true));
       };
-      await test({ ...federation, upgraded });
+      await test(Object.assign(federation, { upgraded }));
     },
     { old },
   );
