@@ -8,7 +8,7 @@ type Request = etcd.InternalRaftRequest;
 
 interface Neighbours {
   readonly across: Pick<CrossClusterState, "isHeld">;
-  readonly shards: Pick<ShardMachine, "leases">;
+  readonly shards: Pick<ShardMachine, "leases" | "moves">;
 }
 
 export class LeaseRequests {
@@ -56,6 +56,11 @@ export class LeaseRequests {
     let count = 0;
     for (const key of leases.keysOf(id)) {
       if (++count % keysPerStep === 0) yield;
+      // An old version names an earlier lease with this id, and the key's next one is on its way.
+      if (this.#machine.shards.moves.isArriving(key)) {
+        leases.attach(key, 0n);
+        continue;
+      }
       const history = versions.history(key);
       const isFree = !this.#machine.across.isHeld(key);
       if (history !== undefined && isFree) deleteKey(this.#keyspace, history);

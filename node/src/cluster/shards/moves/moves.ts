@@ -8,6 +8,7 @@ import type { Result, Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
   ClusterError,
+  isInside,
   keysPerStep,
   spanOf,
   storedRules,
@@ -83,6 +84,13 @@ export class Moves implements ShardPart {
     if (transfer?.isSource !== false || !this.#isOpen || this.#shards.isHandedOver) return false;
     const range = rangeFromSpan(transfer.span);
     return !purges.some((span) => isOverlapping(rangeFromSpan(span), range));
+  }
+
+  /** Whether only the copy may write the key here. */
+  isArriving(key: string): boolean {
+    const { transfer } = this;
+    if (transfer === undefined || transfer.isSource || transfer.isServed) return false;
+    return isInside(rangeFromSpan(transfer.span), key);
   }
 
   /** On the target. */

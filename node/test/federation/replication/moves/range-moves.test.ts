@@ -232,6 +232,24 @@ describe("a move", () => {
   );
 
   it(
+    "goes on if the target revokes a lease whose id a copied version once had",
+    threeShards(async ({ c0, c1 }) => {
+      const [leaseGrant, leaseRevoke] = [{ id: 7n, ttl: 600n }, { id: 7n }];
+      await c0.replicator.propose({ leaseGrant });
+      for (let at = 1; at < moveLimits.batchVersions; at++) await c1.put("b=1");
+      await c1.txn({ success: [put("b=2", { lease: 7n })] });
+      await c1.put("b=3");
+      for (const request of [{ leaseRevoke }, { leaseGrant }]) await c0.replicator.propose(request);
+      intercept(c0, async ({ copy }) => {
+        if (copy?.from.key.length > 0) await c0.backend.propose({ leaseRevoke });
+      });
+      await move(c0, ["b", "c0"]);
+      assert.equal(c0.backend.machine.leases.get(7n), undefined);
+      assert.deepEqual(await c0.records(), ["b=3"]);
+    }),
+  );
+
+  it(
     "hands over while the root is down",
     threeShards(async ({ c0, c1, c2, isolate, until, network }) => {
       await c1.put("b=1");
