@@ -278,7 +278,31 @@ class Pair {
   }
 }
 
+/** Mostly updates a few keys, so that their buffers fill, and outlast checkpoints. */
+class HotPair extends Pair {
+  override hasLate = true;
+
+  override revise(): void {
+    const { prng, versions } = this;
+    if (prng.chance(1, 6)) return super.revise();
+    for (let left = prng.below(40); left > 0; left--) {
+      const number = prng.below(3);
+      this.write(`k${number}${"\0".repeat(number)}`, `${this.writes.length}`);
+      if (prng.chance(1, 200)) this.writeAhead();
+    }
+    versions.endRevision();
+  }
+}
+
 describe("the index on disk", () => {
+  it("answers like a list of writes while a few keys are updated often", () => {
+    const property = fc.property(fc.nat(), (seed) => {
+      const pair = new HotPair(seed);
+      for (let step = 0; step < 300; step++) pair.step();
+    });
+    fc.assert(property, { numRuns: 4 });
+  });
+
   for (const hasLate of [false, true])
     it(`answers like a list of writes${hasLate ? ", late ones and purges too" : ""}, through checkpoints, compactions and crashes`, () => {
       const property = fc.property(fc.nat(), (seed) => {
