@@ -52,15 +52,13 @@ export class RangeIndex<Member> {
     this.#tree = undefined;
   }
 
-  /**
-   * The index must not change between steps.
-   * @yields each member whose range contains the key
-   */
-  *at(key: string): Generator<Member, undefined> {
-    yield* this.#singles.get(key) ?? [];
-    if (this.#groups.size === 0) return;
+  /** The members whose range contains the key. */
+  at(key: string): readonly Member[] {
+    const found = [...(this.#singles.get(key) ?? [])];
+    if (this.#groups.size === 0) return found;
     this.#tree ??= treeOf([...this.#groups.values()]);
-    yield* membersAt({ tree: this.#tree, key }, [0, this.#tree.length]);
+    collect({ tree: this.#tree, key, found }, [0, this.#tree.length]);
+    return found;
   }
 }
 
@@ -87,17 +85,16 @@ function setLatest<Member>(tree: Tree<Member>, [start, end]: Stretch): string {
 interface Question<Member> {
   readonly tree: Tree<Member>;
   readonly key: string;
+  readonly found: Member[];
 }
 
-function* membersAt<Member>(
-  question: Question<Member>,
-  [start, end]: Stretch,
-): Generator<Member, undefined> {
+function collect<Member>(question: Question<Member>, [start, end]: Stretch): void {
   const middle = (start + end) >> 1;
   const group = start === end ? undefined : question.tree[middle];
   if (group === undefined || group.latest <= question.key) return;
-  yield* membersAt(question, [start, middle]);
+  collect(question, [start, middle]);
   if (group.range.from > question.key) return;
-  if (question.key < group.range.to) yield* group.members;
-  yield* membersAt(question, [middle + 1, end]);
+  if (question.key < group.range.to)
+    for (const member of group.members) question.found.push(member);
+  collect(question, [middle + 1, end]);
 }

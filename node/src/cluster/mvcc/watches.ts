@@ -114,7 +114,10 @@ export class Watches {
     if (this.#watches.size === 0 || !versions.hasChanges) return void versions.endRevision();
     const affected = prepared ?? new Set<Watch>();
     if (prepared === undefined) {
-      for (const version of versions.uncommitted()) this.#match(version, affected);
+      for (const version of versions.uncommitted()) {
+        this.#match(version, affected);
+        if (affected.size === this.#watches.size) break;
+      }
     }
     const { writtenFrom } = versions;
     versions.endRevision();

@@ -133,8 +133,12 @@ export class Parts {
   }
 
   /** @throws ClusterError */
-  async command(command: Partial<Command>, header?: etcd.RequestHeader): Promise<Outcome> {
-    const replicaCommand = commandWire.encode({ ...commandWire.empty(), ...command });
+  command(command: Partial<Command>, header?: etcd.RequestHeader): Promise<Outcome> {
+    return this.#propose(commandWire.encode({ ...commandWire.empty(), ...command }), header);
+  }
+
+  /** Separate, since a waiting function keeps its arguments: here a batch's many objects. */
+  async #propose(replicaCommand: Uint8Array, header?: etcd.RequestHeader): Promise<Outcome> {
     const stamps = { proposedAtMs: this.wallMs, revisionFloor: this.clock.entryFloor };
     const answer = await this.member.propose({ replicaCommand, header, ...stamps });
     if (answer.kind === "refused") throw answer.error;

@@ -36,6 +36,8 @@ interface OpenTransaction {
 
 /** What a change costs in a batch besides its key and state. */
 export const changeOverheadBytes = 32;
+/** Beyond so many changes of an unwanted revision, a search for the next one is faster. */
+const passedOverMax = 4;
 
 /**
  * The log must not be cut between the steps.
@@ -49,14 +51,13 @@ export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; read
     to,
   });
   let [bytes, count, unwanted] = [0, 0, 0];
-  for (const version of log.after(Math.max(from.position, log.trimmed))) {
+  let changes = log.after(Math.max(from.position, log.trimmed));
+  for (let version; (version = changes.next().value) !== undefined;) {
     const { main, sub } = version;
     if (sub === 0 && bytes >= replicaLimits.batchBytes)
       return cut({ position: main - 1, passed: 0 });
     if (bytes >= replicaLimits.batchBytes + replicaLimits.transactionBytesMax) {
-      const open = transactions.at(-1);
-      // A split transaction carries its dot only in its last part.
-      if (open?.position === main) [open.actor, open.counter] = [0, 0];
+      splitAt(transactions, main);
       return cut({ position: main - 1, passed: sub });
     }
     if (main !== unwanted && isDue(reading, version)) {
@@ -65,10 +66,17 @@ export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; read
       if (hasChange(reading.peer, change)) unwanted = main;
       else bytes += add(transactions, change);
     }
+    if (main === unwanted && sub >= passedOverMax) changes = log.after(main);
     if (++count % keysPerStep === 0) yield;
   }
   const { batch, to } = cut({ position: log.position, passed: 0 });
   return { batch: { ...batch, seen: replica.seen, isComplete: true }, to };
+}
+
+/** A split transaction carries its dot only in its last part. */
+function splitAt(transactions: readonly OpenTransaction[], position: number): void {
+  const open = transactions.at(-1);
+  if (open?.position === position) [open.actor, open.counter] = [0, 0];
 }
 
 /** False for a change of another prefix, and for one that an earlier batch had. */

@@ -61,6 +61,24 @@ describe("an active-active prefix", () => {
   );
 
   it(
+    "sends the writes between long transactions that the peer has",
+    federated(async ({ c0, c1, sites, share, settled }) => {
+      await share(two);
+      const expected: string[] = [];
+      for (const round of [0, 1, 2]) {
+        const long = Array.from({ length: 12 }, (_, at) => `${round}-a${10 + at}=0`);
+        await c0.txn({ success: puts(...long) });
+        await settled();
+        await c0.txn({ success: puts(...long) });
+        await c1.put(`${round}-b=1`);
+        expected.push(...long, `${round}-b=1`);
+      }
+      await settled();
+      for (const site of sites.slice(0, 2)) assert.deepEqual(await site.records(), expected);
+    }),
+  );
+
+  it(
     "sums counters exactly, and counts a put as the difference",
     federated(async ({ c0, c1, c2, sites, share, isolate, settled }) => {
       await share(three, { type: counter });
