@@ -133,5 +133,6 @@ export function clusterIdOf({ head }: Timeline): string {
 
 export function textFromWindow({ head, from, to }: Timeline): string {
   const times = `${new Date(from.timeMs).toISOString()} to ${new Date(to.timeMs).toISOString()}`;
-  return `${head.timeline}  ${times}  revisions ${from.revision} to ${to.revision}`;
+  const name = head.clusterName === "" ? "" : `  ${head.clusterName}`;
+  return `${head.timeline}${name}  ${times}  revisions ${from.revision} to ${to.revision}`;
 }

@@ -69,6 +69,8 @@ export const headWire = message("pyralog.backup.v1.Head", {
   homeVersion: string(14),
   /** Follows `timeMs` without its jumps, so that a wrong clock cannot expire the backup. */
   steadyMs: safeUint64(15),
+  /** Tells apart the clusters, such as shards, that share a store. It need not be unique. */
+  clusterName: string(16),
 });
 export type Head = MessageValue<typeof headWire>;
 

@@ -24,7 +24,7 @@ export interface Plan {
 export interface Wanted {
   readonly url: string;
   readonly target: Target;
-  /** A cluster id, which stands for its restores too, or a timeline's name. */
+  /** A cluster's name or id, which stands for its restores too, or a timeline's name. */
   readonly from?: string | undefined;
 }
 
@@ -69,7 +69,9 @@ export function historyOf(
   { url, from }: Omit<Wanted, "target">,
 ): History {
   const isNamed = (one: Timeline): boolean =>
-    from === clusterIdOf(one) || from === one.head.timeline;
+    from === clusterIdOf(one) ||
+    from === one.head.timeline ||
+    (from !== "" && from === one.head.clusterName);
   const found = catalog.filter((history) => from === undefined || history.some(isNamed));
   const [only] = found;
   if (only !== undefined && found.length === 1) return only;
@@ -77,7 +79,10 @@ export function historyOf(
     throw unavailable(`${url} holds no backup: no file in heads/ lists a snapshot`, []);
   }
   const problem = only === undefined ? `holds no ${from}` : "holds several clusters";
-  throw unavailable(`${url} ${problem}; give --from one of these timelines:`, catalog.flat());
+  throw unavailable(
+    `${url} ${problem}; give --from one of these timelines or names:`,
+    catalog.flat(),
+  );
 }
 
 function isWithin({ from, to }: Timeline, target: Target): boolean {

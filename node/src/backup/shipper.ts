@@ -12,6 +12,7 @@ import { clusterFacts, TimelineWriter, type WriterParts } from "./timeline-write
 
 interface ShipperParts extends Omit<WriterParts, "failed" | "journal" | "limits" | "wake"> {
   readonly log: Log;
+  readonly clusterName?: string;
   readonly limits?: Partial<WriterParts["limits"]>;
 }
 
@@ -26,7 +27,7 @@ const warnEveryMs = 60_000;
 
 export class Shipper {
   readonly status = { lastSuccessMs: 0, failures: 0 };
-  readonly #parts: WriterParts & { readonly log: Log };
+  readonly #parts: WriterParts & Pick<ShipperParts, "clusterName" | "log">;
   #writer: TimelineWriter | undefined;
   /** The Raft term in which the writer was created. */
   #term = 0;
@@ -130,7 +131,8 @@ export class Shipper {
       log.write("warn", "the backup has a gap, and begins a new timeline", { ...facts, reason });
     } else
       log.write("info", `the backup ${isContinued ? "continues its" : "begins a"} timeline`, facts);
-    this.#writer = new TimelineWriter(this.#parts, head);
+    const { clusterName = "" } = this.#parts;
+    this.#writer = new TimelineWriter(this.#parts, { ...head, clusterName });
     return this.#writer;
   }
 

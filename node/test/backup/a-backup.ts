@@ -24,6 +24,7 @@ export class ABackup {
   constructor(given: {
     readonly size: number;
     readonly seed?: number;
+    readonly name?: string;
     readonly files?: Map<string, Uint8Array>;
     readonly config?: Partial<ShipperParts["config"]>;
     readonly limits?: ShipperParts["limits"];
@@ -40,6 +41,7 @@ export class ABackup {
           monotonicMs: () => ports.clock.monotonicMs(),
         },
         source: this.cluster.member(name).source,
+        clusterName: given.name ?? "",
         store: this.store(ports.timers),
         config: { ...config, ...given.config },
         limits: given.limits ?? {},

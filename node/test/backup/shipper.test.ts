@@ -130,8 +130,8 @@ describe("the shipper", () => {
   for (const size of [1, 3]) {
     it(`keeps two clusters of ${size} apart, even with the same id`, async () => {
       const config = { retentionMs: 2_000, snapshotIntervalMs: 1_000 };
-      const first = new ABackup({ size, config });
-      const second = new ABackup({ size, config, seed: 2, files: first.files });
+      const first = new ABackup({ size, config, name: "c0" });
+      const second = new ABackup({ size, config, name: "s1", seed: 2, files: first.files });
       for (const [index, backup] of [first, second].entries()) {
         await within(backup, async () => {
           const setIdentity = { secretKey: new Uint8Array(32).fill(index), seed: "" };
@@ -142,6 +142,9 @@ describe("the shipper", () => {
       }
       await second.cluster.world.finish(async () => {
         await assert.rejects(second.restore(latest), /several clusters; give --from/);
+        await assert.rejects(second.restore(latest), /  c0  .*\n.*  s1  /);
+        assert.equal(await restored(second, { ...latest, from: "c0" }), "key=0");
+        assert.equal(await restored(second, { ...latest, from: "s1" }), "key=1");
         const found = [];
         for (const name of await timelinesOf(second))
           found.push(await restored(second, { ...latest, from: name }));

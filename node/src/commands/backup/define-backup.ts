@@ -77,7 +77,10 @@ function withPointFlags(command: Command): Command {
 
 function withStoreFlags(command: Command): Command {
   return command
-    .option("--from <name>", "a cluster id or timeline of `backup list`, if there are several")
+    .option(
+      "--from <name>",
+      "a name, cluster id or timeline of `backup list`, if there are several",
+    )
     .option("--s3-endpoint <url>", "the S3 server (default: backup.s3_endpoint)")
     .option("--s3-region <name>", "its region (default: backup.s3_region)")
     .option("--s3-path-style", "put the bucket in the path (default: backup.s3_path_style)")

@@ -36,6 +36,7 @@ function factsOf(timeline: Timeline): object {
   return {
     timeline: head.timeline,
     cluster: clusterIdOf(timeline),
+    name: head.clusterName,
     from: pointOf(from),
     to: pointOf(to),
     encrypted: head.recipients !== "",

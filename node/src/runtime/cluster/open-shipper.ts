@@ -6,7 +6,7 @@ import type { ClusterOrder } from "./thread-messages.ts";
 
 /** Call before the member starts. Returns undefined if continuous backup is off. */
 export async function openShipper(
-  config: ClusterOrder["backup"],
+  { backup: config, federation }: Pick<ClusterOrder, "backup" | "federation">,
   { member, log }: { readonly member: ClusterMember; readonly log: Log },
 ): Promise<Shipper | undefined> {
   const { location, s3, recipients } = config.backup;
@@ -14,6 +14,7 @@ export async function openShipper(
   const encryption = { encrypt: encryptTo(recipients), home: homeFilesOf(config) };
   return new Shipper({
     source: member.source,
+    clusterName: federation.profile.name,
     store: await openStore(location, s3),
     config: config.backup,
     encryption: recipients.length === 0 ? undefined : encryption,

@@ -85,7 +85,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const { bootstrap } = order.config;
   const agent = bootstrap.file === "" ? undefined : new MemberAgent(bootstrap);
   const member = await createMember(order, { ...world, table, links, agent });
-  const shipper = await openShipper(order.backup, { member, log });
+  const shipper = await openShipper(order, { member, log });
   await member.start();
   watchMembers(member, (view, peers) => tell({ kind: "members", view, peers }));
   const { crypto } = await loadCrypto();
