@@ -164,7 +164,10 @@ export function withMove(map: ShardMap, { range, to }: WantedMove): ShardMap | u
   if (map.move !== undefined) throw busy(map.move);
   if (to !== map.shards[0]?.id && isOverlapping(range, rootRange)) {
     const reserved = `the keys of storage deals, ${describeRange(rootRange)}`;
-    throw invalid(`${describeRange(range)} overlaps ${reserved}, which stay on the root`);
+    const advice = "move the keys before and after them separately, with --end";
+    throw invalid(
+      `${describeRange(range)} overlaps ${reserved}, which stay on the root; ${advice}`,
+    );
   }
   const whole = withAssigned(map, { ...range, shard: to });
   const { shardPrefixesMax } = replicaLimits;
