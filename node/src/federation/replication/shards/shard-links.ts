@@ -15,7 +15,7 @@ export interface ShardMessage {
   readonly body: Uint8Array;
   /** On the monotonic clock. By default the time of a forwarded request from now. */
   readonly endMs?: number;
-  /** Whether it may take effect twice. It is then sent again after any failure, until `endMs`. */
+  /** Whether it may take effect twice. It is then sent again after failures, at most until `endMs`. */
   readonly isRepeatable?: boolean;
   /** The number of a `Lane`. */
   readonly lane?: number | undefined;
@@ -85,7 +85,7 @@ export class ShardLinks {
       try {
         return await attempt(endMs);
       } catch (error) {
-        if (!hasCode(error, rerouted) || parts.monotonicMs >= lastMs || parts.isClosed) throw error;
+        if (!hasCode(error, rerouted) || this.#isOver(lastMs)) throw error;
       }
       await parts.sleep(pauseMs);
     }
@@ -117,6 +117,9 @@ export class ShardLinks {
   async #send(shard: etcd.Shard, message: Sent): Promise<Uint8Array> {
     const { parts } = this;
     const { endMs = parts.monotonicMs + linkLimits.forwardMsMax, isRepeatable = false } = message;
+    // A shard that cannot be dialled is named before etcdctl's default timeout of five seconds.
+    const halfMs = linkLimits.forwardMsMax / 2;
+    const dialEndMs = Math.max(parts.monotonicMs + halfMs, endMs - halfMs);
     for (;;) {
       try {
         return await this.#sendOnce(shard, { ...message, endMs });
@@ -124,11 +127,17 @@ export class ShardLinks {
         const mayHaveArrived = hasCode(error, ["STREAM_CLOSED", ...transient]);
         if (!mayHaveArrived && !(error instanceof LinkError)) throw error;
         if (mayHaveArrived && !isRepeatable) throw new ClusterError("REPLICA_IN_DOUBT", shard.name);
-        const isOver = parts.monotonicMs + linkLimits.retryMs >= endMs || parts.isClosed;
-        if (!isRepeatable || isOver) throw new ClusterError("REPLICA_UNREACHABLE", shard.name);
+        const lastMs = Math.min(endMs - linkLimits.retryMs, mayHaveArrived ? endMs : dialEndMs);
+        if (!isRepeatable || this.#isOver(lastMs)) {
+          throw new ClusterError("REPLICA_UNREACHABLE", shard.name);
+        }
       }
       await parts.sleep(linkLimits.retryMs);
     }
+  }
+
+  #isOver(lastMs: number): boolean {
+    return this.parts.monotonicMs >= lastMs || this.parts.isClosed;
   }
 
   #sendOnce(
