@@ -14,10 +14,14 @@ import { findEtcd } from "#processes";
 import { connectActors } from "../../../wallet-cli/src/library/actors.ts";
 import { connectData } from "../../../wallet-cli/src/library/client.ts";
 import { aHome, removeHome, startLocalNetwork } from "../e2e/a-local-network.ts";
+import { portOf } from "../e2e/port-of.ts";
 
 const programs = findEtcd();
 const missing =
   programs === undefined ? " (skipped: no etcd 3.6; run testnet/tools/install-programs.sh)" : "";
+
+const daemon = new URL("../../../node/bin/pyralogd.js", import.meta.url).pathname;
+const pyralogd = (...args) => promisify(execFile)(process.execPath, [daemon, ...args]);
 
 /** Resolves with the response's status and body. */
 async function post(url, { token = "", ...body }) {
@@ -45,6 +49,7 @@ describe(`three shards as one key space${missing}`, () => {
   ];
   const etcdctl = async (at, line) =>
     (await promisify(execFile)(programs.etcdctl, argsAt(at, line), { maxBuffer: 1 << 26 })).stdout;
+  const signedIn = (at, line) => etcdctl(at, `--user=root:other ${line}`);
   const keysOf = async (at, prefix) =>
     JSON.parse(await etcdctl(at, `get ${prefix} --prefix -w json`)).kvs ?? [];
 
@@ -203,5 +208,50 @@ describe(`three shards as one key space${missing}`, () => {
     const changed = { token, name: "root", password: "other" };
     assert.equal((await post(`http://${endpoints[1]}/v3/auth/user/changepw`, changed)).status, 200);
     for (const url of urls) assert.equal((await page(url)).status, 401);
+  });
+
+  it("are restored as one cluster from a snapshot, and from the root's backup", async () => {
+    const read = async (at, revision = 0) =>
+      JSON.parse(await signedIn(at, `get /r/ --prefix -w json --rev=${revision}`));
+    const past = await read(0);
+    const lease = (await signedIn(1, "lease grant 3600")).split(" ")[1];
+    const leased = ["/r/0", "/r/1", "/r/2"];
+    for (const key of leased) await signedIn(2, `put ${key} leased --lease=${lease}`);
+    const { kvs } = await read(0);
+    const [snapshot, archive, password, copy] = ["all.db", "all.tar", "password", "copy"].map(
+      (name) => join(home, name),
+    );
+    writeFileSync(password, "other", { mode: 0o600 });
+    await signedIn(2, `snapshot save ${snapshot}`);
+    const [{ home: rootHome }] = network.ready.clusters[0].nodes;
+    const source = [`--home=${rootHome}`, `--endpoint=${endpoints[0]}`];
+    await pyralogd("backup", archive, ...source, "--user=root", `--password-file=${password}`);
+    await network.stop();
+    network = undefined;
+
+    const at = endpoints.push(`127.0.0.1:${portOf(0)}`) - 1;
+    const listeners = ["cluster.laddr", "cluster.peer_laddr", "federation.laddr"]
+      .map((name, offset) => `--${name}=tcp://127.0.0.1:${portOf(offset)}`)
+      .concat("--instrumentation.prometheus=false", "--sql.postgres_laddr=", "--explorer.laddr=");
+    for (const restore of [
+      ["restore", archive, "--all-shards"],
+      ["cluster", "restore", snapshot, "--replace"],
+    ]) {
+      await pyralogd(...restore, `--home=${copy}`);
+      const flags = [`--home=${copy}`, ...listeners];
+      const node = spawn(process.execPath, [daemon, "start", ...flags], { stdio: "ignore" });
+      children.push(node);
+      const ready = () => fetch(`http://${endpoints[at]}/readyz`).catch(() => undefined);
+      while ((await ready())?.ok !== true) {
+        assert.equal(node.exitCode, null);
+        await sleep(50);
+      }
+      assert.deepEqual((await read(at)).kvs, kvs);
+      assert.deepEqual((await read(at, past.header.revision)).kvs, past.kvs);
+      await signedIn(at, `lease revoke ${lease}`);
+      assert.equal((await read(at)).count, kvs.length - leased.length);
+      node.kill();
+      await once(node, "exit");
+    }
   });
 });
