@@ -16,7 +16,8 @@ export const shardBugs: readonly PlantedBug[] = [
       },
     ],
     harness,
-    fires: ["ATOMICITY"],
+    // Without the participant's vote, the decider may number its writes out of order, and assert.
+    fires: ["ATOMICITY", "MEMBER_FAILED"],
     seedsMax: 20,
   },
   {
