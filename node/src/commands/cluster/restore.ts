@@ -95,8 +95,8 @@ export function textFromRestored(made: NewCluster, { home, file }: RestoreOption
         "theirs, stop them, or restore again with --replace --fence",
     made.mergedShards.length === 0
       ? undefined
-      : `it now holds the keys of all shards. Stop ${made.mergedShards.join(", ")}, ` +
-        "which still take writes; to spread the keys, add new shards and run `shard balance`",
+      : `it now holds the keys of all shards. Stop ${made.mergedShards.join(", ")}: ` +
+        "former shards still take writes. To spread the keys, add shards and run `shard balance`",
     made.previous === undefined ? undefined : `the previous records are in ${made.previous}`,
     `its revisions go on after ${made.revision}`,
     made.signing,
