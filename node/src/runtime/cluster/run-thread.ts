@@ -85,7 +85,8 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   const { bootstrap } = order.config;
   const agent = bootstrap.file === "" ? undefined : new MemberAgent(bootstrap);
   const member = await createMember(order, { ...world, table, links, agent });
-  const shipper = await openShipper(order, { member, log });
+  const clusterName = order.federation.profile.name;
+  const shipper = await openShipper(order.backup, { member, log, clusterName });
   await member.start();
   watchMembers(member, (view, peers) => tell({ kind: "members", view, peers }));
   const { crypto } = await loadCrypto();

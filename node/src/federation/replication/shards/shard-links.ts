@@ -15,7 +15,7 @@ export interface ShardMessage {
   readonly body: Uint8Array;
   /** On the monotonic clock. By default the time of a forwarded request from now. */
   readonly endMs?: number;
-  /** Whether it may take effect twice. It is then sent again after failures, at most until `endMs`. */
+  /** Whether it may take effect twice. It is then repeated after failures, until `endMs`. */
   readonly isRepeatable?: boolean;
   /** The number of a `Lane`. */
   readonly lane?: number | undefined;
