@@ -340,6 +340,26 @@ describe("shards", () => {
     );
   }
 
+  for (const isUnified of [false, true]) {
+    it(
+      `are not added again over the root's later writes, if ${isUnified ? "" : "not "}unified`,
+      federated(async ({ c0, c1 }) => {
+        const shards = [c0, c1].map(({ name }, slot) => ({
+          id: `id-${name}`,
+          name,
+          endpoints: [],
+          slot,
+        }));
+        const assignments = [{ prefix, shard: "id-c1" }];
+        await c1.replicator.sharding.join("c0");
+        await adopt(c1, () => ({ version: 5, shards, assignments, isUnified }));
+        while (c0.backend.machine.revision <= c1.backend.machine.revision) await c0.put("a=new");
+        await assert.rejects(ask(c0, ["add", "c1"]), /c1 is a former shard.* \/p\/ since/);
+        assert.deepEqual(await c0.records(), ["a=new"]);
+      }),
+    );
+  }
+
   it(
     "copy the root's users, and refuse to change them",
     sharded(async ({ c0, c1, until }) => {

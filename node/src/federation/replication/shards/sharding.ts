@@ -5,6 +5,7 @@ import { LinkError, type ClusterNetwork } from "#ports";
 import type { Administration } from "../administration.ts";
 import type { Calls } from "../calls.ts";
 import { linkLimits } from "../limits.ts";
+import { checkAdoption } from "./check-adoption.ts";
 import { ClientFloors } from "./client-floors.ts";
 import { Transactions } from "./commit/transactions.ts";
 import { attempt, hasCode, type Parts } from "../parts.ts";
@@ -294,7 +295,9 @@ export class Sharding {
       if (!hasCode(error, ["SHARD_UNLISTED"])) throw error;
       throw invalid(`${shard.name} has not joined this root; give shard add its data endpoint`);
     });
-    const { endpoints, newer, level } = reportWire.decode(value);
+    const report = reportWire.decode(value);
+    const { endpoints, newer, level } = report;
+    await checkAdoption(this.#parts, { shard, report });
     await this.#change((map) => {
       if (map.isUnified && level < featureLevel.recovery) {
         throw new ClusterError("FEATURE_LEVEL_LOW", `upgrade all members of ${shard.name} first`);
