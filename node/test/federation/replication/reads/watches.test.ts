@@ -15,8 +15,11 @@ describe("a watch across shards", () => {
       const { links, reads } = c0.replicator.sharding;
       const shard = links.shards.get("id-c1");
       const taken = Array.from({ length: linkLimits.pollsPerStream }, () => links.takeLane(shard));
-      const [open, opened] = [c0.network.open, []];
-      c0.network.open = (id) => opened.push(id) && open(id);
+      const [open, opened] = [c0.network.open.bind(c0.network), []];
+      c0.network.open = (id) => {
+        opened.push(id);
+        return open(id);
+      };
       const request = { ...etcd.watchCreateRequestWire.empty(), ...keysOf("b") };
       const watcher = await reads.watch(request, () => undefined);
       watcher.take();
