@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "mocha";
 import { backupMetrics } from "@pyralog/node/backup";
+import { damageMetrics } from "@pyralog/node/cluster/drivers";
 import { featureMetrics } from "@pyralog/node/cluster/machine";
 import { ownRelease } from "@pyralog/node/config";
 import {
@@ -56,6 +57,7 @@ describe("the alert rules and the dashboard", () => {
       replicationMetrics([]) +
         shardMoveMetrics(port.backend.machine) +
         shardCommitMetrics(0) +
+        damageMetrics({ isFound: false }) +
         certificateMetrics({})() +
         backupMetrics(undefined) +
         featureMetrics(features),

@@ -2,6 +2,7 @@
 export { isLoopback, isWildcard, type OwnAddresses } from "./membership/address-to-record.ts";
 export { backup, backupFile, type BackupSource } from "./backup.ts";
 export { BlockedWrites, isHeld } from "./blocked-writes.ts";
+export { damageMetrics } from "./upkeep/damage-watch.ts";
 export { fencePath } from "./membership/fence.ts";
 export type { Follower, FollowerParts } from "./follower.ts";
 export { IdIssuer, type Reservations } from "./id-issuer.ts";

@@ -6,7 +6,7 @@ import { backupMetrics, type Shipper } from "#backup";
 import { MemberAgent } from "#bootstrap";
 import { featureMetrics, memberIdOf, peerUrl } from "#cluster/machine";
 import { releaseName, textFromPeerAddress, textFromTcpAddress } from "#config";
-import { openMember, quotaOf, type ClusterMember } from "#cluster/drivers";
+import { damageMetrics, openMember, quotaOf, type ClusterMember } from "#cluster/drivers";
 import {
   Replicator,
   replicationMetrics,
@@ -139,6 +139,7 @@ function relayMetrics(
     backupMetrics(parts.shipper?.status) +
     shardMoveMetrics(parts.member.machine) +
     shardCommitMetrics(parts.replicator.sharding.transactions.recovery.inDoubt.length) +
+    damageMetrics(parts.member.damage) +
     parts.certificates() +
     featureMetrics(parts.member.machine.features);
   if (text !== before) tell({ kind: "metrics", text });

@@ -4,7 +4,7 @@ import { memberIdOf } from "#cluster/machine";
 import { PortError } from "#ports";
 import { LoneCluster } from "../../../../testnet/test/kit/lone-cluster.ts";
 import { createEtcdServer } from "../../../src/api/etcd/etcd-server.ts";
-import { DamageWatch } from "../../../src/cluster/drivers/upkeep/damage-watch.ts";
+import { damageMetrics, DamageWatch } from "../../../src/cluster/drivers/upkeep/damage-watch.ts";
 import { ACluster, get, put } from "../../cluster/drivers/a-cluster.ts";
 
 const facts = { path: "data.db", reason: "block checksum mismatch" };
@@ -37,7 +37,7 @@ describe("a read that meets a damaged table", () => {
       const line = lines.find((one) => one.path === facts.path);
       assert.match(line.remedy, /pyralogd cluster reset.*pyralogd restore/);
       assert.deepEqual(await statuses(), [200, 503, 503]);
-      assert.match(await (await ask("/metrics")).text(), /^pyralog_cluster_damaged 1$/m);
+      assert.match(damageMetrics(backend.damage), /^pyralog_cluster_damaged 1$/m);
       assert.match((await (await ask("/v3/maintenance/status", {})).json()).errors[0], /CORRUPT/);
       const { alarms } = await (await ask("/v3/maintenance/alarm", {})).json();
       assert.equal(alarms[0].alarm, "CORRUPT");

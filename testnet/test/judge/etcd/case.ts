@@ -36,6 +36,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   [/\/(?:ours|original)\.db/g, "/FILE"],
   [/"(?<name>cluster_id|member_id|leader|ID|id|memberID|MemberID)":\d{5,}/g, '"$<name>":N'],
   [/ *\b(?:\d{12,20}|[0-9a-f]{12,16})\b/g, " ID"],
+  // A random id is printed without its leading zeros.
+  [/ *\b(?=\d*[a-f])(?=[a-f]*\d)[0-9a-f]{8,11}\b/g, " ID"],
   // In the order of their ids.
   [/^ETCD_INITIAL_CLUSTER=.*$/gm, "MEMBERS"],
   [/"(?<name>raft_?\w*|dbSize(?:InUse|Quota)?|hash)"(?<colon> ?: ?)\d+/gi, '"$<name>"$<colon>N'],

@@ -20,7 +20,6 @@ export function metricsReply(handler: ClusterHandler, calls: Calls): Reply {
 function memberFamilies({ backend }: ClusterHandler): readonly string[] {
   const { leader, isLearner, raftIndex, raftAppliedIndex } = backend.status();
   const { memberId } = backend.header();
-  const isDamaged = backend.damage?.isFound === true;
   return [
     family("etcd_server_version", {
       help: "The version of etcd whose API is served.",
@@ -33,7 +32,6 @@ function memberFamilies({ backend }: ClusterHandler): readonly string[] {
     gauge("etcd_server_has_leader", ["1 if this member knows a leader.", leader !== 0n]),
     gauge("etcd_server_is_leader", ["1 if this member leads.", leader === memberId]),
     gauge("etcd_server_is_learner", ["1 if this member has no vote.", isLearner]),
-    gauge("pyralog_cluster_damaged", ["1 if a read has met a damaged table.", isDamaged]),
     gauge("etcd_server_proposals_committed_total", ["The last committed log index.", raftIndex]),
     gauge("etcd_server_proposals_applied_total", ["The last applied log index.", raftAppliedIndex]),
   ];

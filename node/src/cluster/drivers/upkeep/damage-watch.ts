@@ -12,6 +12,12 @@ const damageRemedy =
 
 const handOverTicks = 50;
 
+export function damageMetrics({ isFound }: Pick<DamageWatch, "isFound">): string {
+  const name = "pyralog_cluster_damaged";
+  const help = "1 if a read has met a damaged table.";
+  return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${isFound ? 1 : 0}\n`;
+}
+
 export class DamageWatch {
   isFound = false;
   readonly #log: Log;
