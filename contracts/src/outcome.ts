@@ -1,11 +1,11 @@
 import type { TypedTransaction } from "@ethereumjs/tx";
 import { emptyBytes, hexFromBytes } from "@pyralog/chain/base";
 import type { Context, FormOutcome } from "@pyralog/chain/execution";
-import type { Address } from "@pyralog/chain/types";
+import { createAddress, type Address } from "@pyralog/chain/types";
 import { limits } from "./limits.ts";
 import type { MachineResult } from "./evm/machine.ts";
 import { baseFeeOf, pricePerGas } from "./prices.ts";
-import { ethereumResultWire } from "./wires/index.ts";
+import { ethereumResultWire, tokenTransferIn } from "./wires/index.ts";
 import { failureText } from "./failure-text.ts";
 
 /** Also emits the logs as events, so that they are searchable. */
@@ -34,6 +34,12 @@ export function outcomeOf(
   events.emit("message", { sender: block.addresses.text(sender), module: "evm" });
   events.emit("ethereum_tx", { hash: hexText(hash) });
   for (const { address } of logs) events.emit("ethereum_log", { address: hexText(address) });
+  for (const { from, to } of logs.flatMap((log) => tokenTransferIn(log) ?? [])) {
+    events.emit("token_transfer", {
+      sender: block.addresses.text(createAddress(from)),
+      recipient: block.addresses.text(createAddress(to)),
+    });
+  }
   const data = ethereumResultWire.encode({
     hash,
     type: transaction.type,

@@ -15,6 +15,7 @@ import {
 import { callWire } from "./call.ts";
 
 export * from "./call.ts";
+export { tokenTransferIn } from "./token-transfer.ts";
 
 const name = <Name extends string>(of: Name): `pyralog.evm.v1.${Name}` => `pyralog.evm.v1.${of}`;
 
