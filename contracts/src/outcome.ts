@@ -8,7 +8,7 @@ import { baseFeeOf, pricePerGas } from "./prices.ts";
 import { ethereumResultWire, tokenTransferIn } from "./wires/index.ts";
 import { failureText } from "./failure-text.ts";
 
-/** Also emits the logs as events, so that they are searchable. */
+/** Also emits the called contract and the logs as events, so that they are searchable. */
 export function outcomeOf(
   ran: {
     readonly transaction: TypedTransaction;
@@ -33,6 +33,8 @@ export function outcomeOf(
   });
   events.emit("message", { sender: block.addresses.text(sender), module: "evm" });
   events.emit("ethereum_tx", { hash: hexText(hash) });
+  const called = createdAddress ?? (transaction.data.length > 0 ? transaction.to : undefined);
+  if (called !== undefined) events.emit("ethereum_call", { contract: hexText(called.bytes) });
   for (const { address } of logs) events.emit("ethereum_log", { address: hexText(address) });
   for (const { from, to } of logs.flatMap((log) => tokenTransferIn(log) ?? [])) {
     events.emit("token_transfer", {

@@ -3,6 +3,7 @@ import { emptyBytes, type Work } from "@pyralog/chain/base";
 import {
   defineQuery,
   defineWalkingQuery,
+  paginate,
   QueryError,
   type AccountKeeper,
   type ChainIdentity,
@@ -15,14 +16,14 @@ import { askCall, askEstimate, type Outcome } from "./calls/call.ts";
 import { latestHead } from "./block-record.ts";
 import { setUpCall, type CallSetup } from "./calls/call-setup.ts";
 import { callBlocks, queryPath, queryWires, type CallRequest } from "./wires/index.ts";
-import { readCode } from "./state/code.ts";
+import { markCodec, readCode } from "./state/code.ts";
 import type { Executor } from "./executor.ts";
 import { encodeHeader, type HeaderFacts } from "./header.ts";
 import { readHeader } from "./headers.ts";
 import { limits } from "./limits.ts";
 import { readParams } from "./params.ts";
 import { addressFrom, invalid } from "./calls/query-fields.ts";
-import { slotKey } from "./state-keys.ts";
+import { codeMarkPrefix, slotKey } from "./state-keys.ts";
 
 export interface QueryServices {
   readonly accounts: AccountKeeper;
@@ -33,6 +34,23 @@ export interface QueryServices {
     readonly executor: Executor;
   };
 }
+
+const contractList = defineWalkingQuery({
+  path: queryPath("Contracts"),
+  wires: queryWires.Contracts,
+  *answer({ store }, { pagination: request }) {
+    const { items: contracts, pagination } = yield* paginate({
+      store,
+      prefix: codeMarkPrefix,
+      request,
+      take(address, value) {
+        const { hash: codeHash, size: codeSize } = markCodec.decode(value);
+        return { address, codeHash, codeSize };
+      },
+    });
+    return { contracts, pagination };
+  },
+});
 
 export function contractQueries(services: QueryServices): readonly QueryMethod[] {
   const { Account, Storage, Call, Estimate, Header, Params } = queryWires;
@@ -47,6 +65,7 @@ export function contractQueries(services: QueryServices): readonly QueryMethod[]
         return { balance: balance.toString(), nonce, code };
       },
     }),
+    contractList,
     defineQuery({
       path: queryPath("Storage"),
       wires: Storage,

@@ -4,7 +4,7 @@ import { KeyCache } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
 
 export const codePrefix = bytesFromText("evm/\u0001");
-const codeMarkPrefix = bytesFromText("evm/\u0002");
+export const codeMarkPrefix = bytesFromText("evm/\u0002");
 export const slotPrefix = bytesFromText("evm/\u0003");
 /** The current block's transaction count, gas used and bloom filter so far. */
 export const usedKey = bytesFromText("evm/\u0004");

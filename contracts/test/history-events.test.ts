@@ -35,6 +35,17 @@ describe("the events of an Ethereum transaction", () => {
     }
   });
 
+  it("name the contract that is called with data, even if the call logs nothing", async () => {
+    const to = await chain.deploy("00");
+    const called = async (sent: Sent) => {
+      const [{ events }] = await chain.block(await chain.sign(sent));
+      const calls = events.filter(({ type }) => type === "ethereum_call");
+      return calls.map(({ attributes }) => attributes[0]?.value);
+    };
+    assert.deepEqual(await called({ to, data: "0x01" }), [to.toLowerCase()]);
+    assert.deepEqual(await called({ to: addressOf(bob), value: 1n }), []);
+  });
+
   it("name no payment for gas", async () => {
     assert.deepEqual(await historyOf({ to: addressOf(bob), maxPriorityFeePerGas: 3n }), []);
   });

@@ -40,6 +40,27 @@ describe("contract queries", () => {
     assert.deepEqual(its, { balance: "0", nonce: 1n, code: bytesFromHex(greedy) });
   });
 
+  it("list the contracts page by page, with the hash and size of their code", async () => {
+    const deployed = [await chain.deploy(greedy), await chain.deploy("00")];
+    const { Contracts } = queryWires;
+    const listed = new Map<string, unknown>();
+    let key: Uint8Array = emptyBytes;
+    do {
+      const pagination = { key, offset: 0n, limit: 2n, countTotal: false, reverse: false };
+      const page = Contracts.response.decode(
+        await ask("Contracts", Contracts.request.encode({ pagination })),
+      );
+      for (const { address, ...code } of page.contracts) listed.set(hexFromBytes(address), code);
+      key = page.pagination?.nextKey ?? emptyBytes;
+    } while (key.length > 0);
+    assert.deepEqual(
+      deployed.map((address) => listed.get(address.slice(2).toLowerCase())),
+      [greedy, "00"]
+        .map((code) => bytesFromHex(code))
+        .map((code) => ({ codeHash: keccak256(code), codeSize: code.length })),
+    );
+  });
+
   it("call without changing anything, from a contract's address as well", async () => {
     const contract = await chain.deploy("600760005560005460005260206000f3");
     const to = bytesFromHex(contract.slice(2));

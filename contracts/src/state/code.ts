@@ -16,7 +16,7 @@ export interface CodeMark {
 const hashBytes = 32;
 const markBytes = hashBytes + 4;
 
-const markCodec: StateCodec<CodeMark> = {
+export const markCodec: StateCodec<CodeMark> = {
   size: () => markBytes,
   encode({ hash, size }) {
     const bytes = new Uint8Array(markBytes);

@@ -6,6 +6,9 @@ import {
   createUpdateParamsWire,
   embedded,
   message,
+  optional,
+  pageRequestWire,
+  pageResponseWire,
   repeated,
   string,
   uint32,
@@ -66,6 +69,17 @@ export const queryWires = {
       balance: string(1),
       nonce: uint64(2),
       code: bytes(3),
+    }),
+  },
+  /** Every account that has code, by address. */
+  Contracts: {
+    request: message(name("ContractsRequest"), { pagination: optional(1, pageRequestWire) }),
+    response: message(name("ContractsResponse"), {
+      contracts: repeated(
+        1,
+        message(name("Contract"), { address: bytes(1), codeHash: bytes(2), codeSize: uint32(3) }),
+      ),
+      pagination: optional(2, pageResponseWire),
     }),
   },
   Storage: {
