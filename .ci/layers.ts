@@ -58,10 +58,15 @@ export const layers: readonly (readonly string[])[] = [
   ["node/api/abci", "node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum", "node/api/postgres", "node/bootstrap"],
   ["node/runtime"],
-  ["wallet-cli/client", "wallet-cli/keystore", "wallet-cli/render", "wallet-cli/words"],
-  ["wallet-cli/actors"],
+  ["sdk/client", "sdk/keys", "sdk/text", "sdk/words"],
+  ["sdk/context"],
+  ["sdk/files", "sdk/tx", "sdk/verify"],
+  ["sdk/data", "sdk/shield", "sdk/rollup"],
+  ["sdk/across", "sdk/actors", "sdk/commitments"],
+  ["sdk/library"],
+  ["wallet-cli/keystore", "wallet-cli/render"],
   ["wallet-cli/commands", "node/commands"],
-  ["wallet-cli/cli", "wallet-cli/library"],
+  ["wallet-cli/cli"],
   ["wallet-cli/main.ts", "node/main.ts"],
   ["testnet/checkers"],
   ["testnet/simulator", "testnet/processes", "testnet/failpoints"],
@@ -72,6 +77,7 @@ export const layers: readonly (readonly string[])[] = [
 
 /** Pairs of module prefixes that must not import each other, whatever their rows. */
 export const strangers: readonly (readonly [string, string])[] = [
+  ["node/", "sdk/"],
   ["node/", "wallet-cli/"],
   ["node/cluster/", "node/validator/"],
   ["node/cluster/", "node/io"],

@@ -14,6 +14,7 @@ export const workspaces = [
   "governance",
   "grpc",
   "node",
+  "sdk",
   "testnet",
   "wallet-cli",
 ];

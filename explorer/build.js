@@ -12,7 +12,7 @@ const inputs = [
   "package-lock.json",
   "explorer/build.js",
   "explorer/page/**/*.*",
-  "{chain,circuits,explorer,governance,wallet-cli}/src/**/*.ts",
+  "{chain,circuits,explorer,governance,sdk}/src/**/*.ts",
 ];
 const buildsKept = 4;
 /** What the chain's code uses that a browser lacks, or that the page's CSP forbids. */

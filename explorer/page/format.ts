@@ -1,4 +1,4 @@
-import { displayFromAmount, plain } from "@pyralog/wallet-cli/render";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
 import { chain, denom } from "./chain/head.ts";
 
 export function count(value: bigint | number): string {

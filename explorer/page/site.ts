@@ -1,7 +1,7 @@
 /** The server's `explorer.json`, browser storage, and requests to the node's own routes. */
 import { computed, signal } from "@preact/signals";
 import type { Site } from "@pyralog/explorer/api";
-import { sendStamped } from "@pyralog/wallet-cli/client";
+import { sendStamped } from "@pyralog/sdk/client";
 
 export const site = signal<Site>({});
 /** Why the latest poll has failed, if it has. */

@@ -3,8 +3,8 @@
  * cost to uninvolved clusters. A transaction takes three blocks: submission, votes and outcome.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
-import { addressFromText } from "@pyralog/wallet-cli/render";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
+import { addressFromText } from "@pyralog/sdk/text";
 import { Buyer } from "./across/buyer.ts";
 import { Data } from "./across/data.ts";
 import { reportOrdinaryWrites } from "./across/ordinary-writes.ts";

@@ -13,8 +13,8 @@ import {
   ops,
   Store,
   writtenAt,
-} from "@pyralog/wallet-cli/actors";
-import type { Actor } from "@pyralog/wallet-cli/actors";
+  type Actor,
+} from "@pyralog/sdk/actors";
 import { Session } from "#processes";
 import { median, type Figure } from "./measure.ts";
 import { cpuMicrosOf } from "./network/usage.ts";

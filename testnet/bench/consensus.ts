@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
 import { engineNames, type EngineName } from "@pyralog/chain/consensus";
 import { JsonNode } from "@pyralog/chain/types";
-import { createRpc, fetchStatus, type Rpc } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus, type Rpc } from "@pyralog/sdk/client";
 import { measureEngine, type EngineCost } from "#simulator";
 import type { Figure } from "./measure.ts";
 import { startLocal, type Local } from "./network/local.ts";

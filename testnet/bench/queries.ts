@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { base64FromBytes } from "@pyralog/chain/base";
 import { timeFromRfc3339 } from "@pyralog/chain/types";
-import { createRpc, fetchBlocks, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBlocks, fetchStatus } from "@pyralog/sdk/client";
 import { median, type Figure } from "./measure.ts";
 import { cpuMicrosOf, diskBytesOf, residentMibOf } from "./network/usage.ts";
 import { createAccounts } from "./queries/accounts.ts";

@@ -14,11 +14,11 @@ import {
 } from "@pyralog/circuits/notes";
 import { prepareKey } from "@pyralog/circuits/prover";
 import { createVerifier, type ProofToCheck } from "@pyralog/circuits/verifier";
-import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
+import { loadNoteCipher } from "@pyralog/sdk/keys";
 import { nodeArguments, nodeEnvironment } from "../../bin/launch.js";
 import { inputOf } from "../../circuits/src/prover/witness-input.ts";
 import { aJoinSplit } from "../../circuits/test/notes/a-join-split.ts";
-import { emptyScan, scanOn } from "../../wallet-cli/src/commands/shield/scan.ts";
+import { emptyScan, scanOn } from "@pyralog/sdk/shield";
 import { measureCpuMicros, median, type Figure } from "./measure.ts";
 import { reportProvers } from "./provers/report.ts";
 import { measureAdmission } from "./shield/admission.ts";

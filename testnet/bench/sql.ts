@@ -16,7 +16,7 @@ import {
   dataMethods,
   tableMethods,
   type DataNode,
-} from "@pyralog/wallet-cli/client";
+} from "@pyralog/sdk/data";
 import { Session } from "#processes";
 import { median, summaryOf, type Figure } from "./measure.ts";
 import {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { textFromBytes } from "@pyralog/chain/base";
-import { dataMethods } from "#client";
+import { dataMethods } from "@pyralog/sdk/data";
 import { undoneOnFailure } from "../src/commands/storage/transfer.ts";
 
 /** The keys that are left when storing a replica is followed by a failure. */

@@ -26,7 +26,7 @@ import {
   type NoteCipher,
   type Output,
 } from "@pyralog/circuits/notes";
-import { loadNoteCipher } from "@pyralog/wallet-cli/keystore";
+import { loadNoteCipher } from "@pyralog/sdk/keys";
 import sodium from "libsodium-wrappers";
 
 const prng = createPrng(1);

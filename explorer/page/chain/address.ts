@@ -1,4 +1,4 @@
-import { addressFromText } from "@pyralog/wallet-cli/render";
+import { addressFromText } from "@pyralog/sdk/text";
 import { chain } from "./head.ts";
 
 /** An account's or a validator operator's address, in bech32 or hex. @throws RenderError */

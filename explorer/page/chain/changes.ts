@@ -1,9 +1,9 @@
 /** Describes the state that a proposal would change, by name where possible. */
 import { equalBytes, hexFromBytes } from "@pyralog/chain/base";
 import { bytes, message, string, type Any } from "@pyralog/chain/codec";
-import type { Tried } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress, plain } from "@pyralog/wallet-cli/render";
-import { fieldsText, jsonFromAny, knownType } from "@pyralog/wallet-cli/words";
+import type { Tried } from "@pyralog/sdk/client";
+import { bech32FromAddress, plain } from "@pyralog/sdk/text";
+import { fieldsText, jsonFromAny, knownType } from "@pyralog/sdk/words";
 import { exactAmount } from "../format.ts";
 import { chain } from "./head.ts";
 

@@ -7,7 +7,7 @@ import {
   verifyAgainstCheckpoint,
   type Certificate,
 } from "@pyralog/chain/finality";
-import { queryApp } from "@pyralog/wallet-cli/client";
+import { queryApp } from "@pyralog/sdk/client";
 import { sleep } from "../site.ts";
 import { chain, rpc } from "./head.ts";
 import { Mismatch, provedValue, verdictOf, verified, type Verdict } from "./verify.ts";

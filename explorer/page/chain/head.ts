@@ -2,13 +2,7 @@
 import { computed, signal } from "@preact/signals";
 import { defined } from "@pyralog/chain/base";
 import { JsonNode } from "@pyralog/chain/types";
-import {
-  createRpc,
-  fetchChain,
-  fetchStatus,
-  type Chain,
-  type Rpc,
-} from "@pyralog/wallet-cli/client";
+import { createRpc, fetchChain, fetchStatus, type Chain, type Rpc } from "@pyralog/sdk/client";
 import { site } from "../site.ts";
 
 export interface BlockRow {

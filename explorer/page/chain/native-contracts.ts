@@ -1,7 +1,7 @@
 /** The calls by which an Ethereum account stakes and votes: encoded, and in words. */
 import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import { keccak256 } from "@pyralog/chain/crypto";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { exactAmount } from "../format.ts";
 import { voteNames } from "../wallet/state.ts";
 import { chain, denom } from "./head.ts";

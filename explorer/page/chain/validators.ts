@@ -3,8 +3,8 @@ import { signal } from "@preact/signals";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { bondStatus, keyWire, type StakingValidatorMessage } from "@pyralog/chain/codec";
 import { ed25519Address } from "@pyralog/chain/crypto";
-import { fetchValidators } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { fetchValidators } from "@pyralog/sdk/client";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { named, short } from "../format.ts";
 import { call, chain, height, rpc, txHeight } from "./head.ts";
 

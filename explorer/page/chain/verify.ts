@@ -25,8 +25,8 @@ import {
   headerFromJson,
   type Header,
 } from "@pyralog/chain/types";
-import { queryApp, type Coin } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { queryApp, type Coin } from "@pyralog/sdk/client";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { messageOf, site, sleep, store, stored } from "../site.ts";
 import { call, chain, denom, recent, rpc } from "./head.ts";
 

@@ -1,5 +1,5 @@
 /** An account's delegations with their rewards. The connected account can claim its own. */
-import { fetchDelegations, fetchRewards, type Position } from "@pyralog/wallet-cli/client";
+import { fetchDelegations, fetchRewards, type Position } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
 import { tokens } from "../format.ts";

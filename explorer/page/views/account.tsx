@@ -1,5 +1,5 @@
-import { fetchBalances, fetchUnbondings } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress, hexFromAddress } from "@pyralog/wallet-cli/render";
+import { fetchBalances, fetchUnbondings } from "@pyralog/sdk/client";
+import { bech32FromAddress, hexFromAddress } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { parseAddress } from "../chain/address.ts";

@@ -1,5 +1,5 @@
 import { govWires } from "@pyralog/governance/gov";
-import { queryApp } from "@pyralog/wallet-cli/client";
+import { queryApp } from "@pyralog/sdk/client";
 
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";

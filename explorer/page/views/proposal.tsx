@@ -7,8 +7,8 @@ import {
   fetchVotingRules,
   queryApp,
   tryProposal,
-} from "@pyralog/wallet-cli/client";
-import { plain } from "@pyralog/wallet-cli/render";
+} from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
 import { bondedStake } from "../chain/validators.ts";

@@ -1,7 +1,7 @@
 /** Rollups with their pipeline and forced queue, and the shielded pool. Nothing is per user. */
 import { hexFromBytes } from "@pyralog/chain/base";
 import { queryWires, type Batch, type Rollup } from "@pyralog/circuits/rollup-wires";
-import { fetchPool, queryApp } from "@pyralog/wallet-cli/client";
+import { fetchPool, queryApp } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { call, height, rpc, slowHeight, txHeight } from "../chain/head.ts";

@@ -1,6 +1,6 @@
 import { base64FromBytes, bytesFromHex } from "@pyralog/chain/base";
-import { findTx } from "@pyralog/wallet-cli/client";
-import { isAddressLike } from "@pyralog/wallet-cli/render";
+import { findTx } from "@pyralog/sdk/client";
+import { isAddressLike } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { useEffect } from "preact/hooks";
 import { call, rpc } from "../chain/head.ts";

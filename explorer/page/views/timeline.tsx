@@ -1,6 +1,6 @@
 /** A cross-cluster transaction as the steps of its two-phase commit. */
 import { acrossWires } from "@pyralog/chain/modules";
-import { fetchAcross } from "@pyralog/wallet-cli/client";
+import { fetchAcross } from "@pyralog/sdk/client";
 import type { ComponentChildren, VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { height, rpc } from "../chain/head.ts";

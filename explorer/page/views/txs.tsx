@@ -1,4 +1,4 @@
-import { findTx, type FoundTx } from "@pyralog/wallet-cli/client";
+import { findTx, type FoundTx } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { describeTx } from "../chain/describe.ts";
 import { rpc, txHeight } from "../chain/head.ts";

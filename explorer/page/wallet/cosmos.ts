@@ -12,7 +12,7 @@ import {
 import { distributionWires } from "@pyralog/governance/distribution";
 import { govWires } from "@pyralog/governance/gov";
 import { stakingWires } from "@pyralog/governance/staking";
-import { broadcastTx, fetchAccount, findTx, queryApp, txHashOf } from "@pyralog/wallet-cli/client";
+import { broadcastTx, fetchAccount, findTx, queryApp, txHashOf } from "@pyralog/sdk/client";
 import { chain, denom, rpc } from "../chain/head.ts";
 import { sleep } from "../site.ts";
 import type { Action, Prepared, Wallet } from "./state.ts";

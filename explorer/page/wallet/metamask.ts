@@ -1,8 +1,8 @@
 /** An EIP-1193 wallet. It stakes and votes through the chain's native contracts. */
 import { hexFromBytes } from "@pyralog/chain/base";
 import { queryPath, queryWires } from "@pyralog/contracts/wires";
-import { queryApp } from "@pyralog/wallet-cli/client";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { queryApp } from "@pyralog/sdk/client";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { parseAddress } from "../chain/address.ts";
 import { chain, denom, rpc } from "../chain/head.ts";
 import { encodeCall } from "../chain/native-contracts.ts";

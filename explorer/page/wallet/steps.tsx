@@ -1,6 +1,6 @@
 /** Inside the dialog: choose a wallet, fill in, review, sign. */
-import { fetchBalances } from "@pyralog/wallet-cli/client";
-import { amountFromText } from "@pyralog/wallet-cli/render";
+import { fetchBalances } from "@pyralog/sdk/client";
+import { amountFromText } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { chain, denom, rpc, txHeight } from "../chain/head.ts";

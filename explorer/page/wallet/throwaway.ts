@@ -3,7 +3,7 @@ import { secp256k1 } from "@noble/curves/secp256k1.js";
 import { bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
 import { signDocWire } from "@pyralog/chain/codec";
 import { ethAddress, keccak256 } from "@pyralog/chain/crypto";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { chain } from "../chain/head.ts";
 import { store, stored } from "../site.ts";
 import { cosmosWallet } from "./cosmos.ts";

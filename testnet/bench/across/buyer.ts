@@ -2,13 +2,10 @@
 import { anyWire } from "@pyralog/chain/codec";
 import { acrossWires } from "@pyralog/chain/modules";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
-import { broadcastTx, createRpc, fetchAccount, type Rpc } from "@pyralog/wallet-cli/client";
-import { accountFromPhrase, loadCrypto } from "@pyralog/wallet-cli/keystore";
-import {
-  connect,
-  type AcrossRequest,
-  type Client,
-} from "../../../wallet-cli/src/library/client.ts";
+import { broadcastTx, createRpc, fetchAccount, type Rpc } from "@pyralog/sdk/client";
+import { accountFromPhrase, loadCrypto } from "@pyralog/sdk/keys";
+import { connect } from "../../../sdk/src/library/client.ts";
+import type { AcrossRequest, Client } from "../../../sdk/src/library/types.ts";
 import type { Local } from "../network/local.ts";
 import { signMessage, type Sender } from "../network/senders.ts";
 

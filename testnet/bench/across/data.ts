@@ -1,7 +1,7 @@
 /** Watches a cluster for the benchmark's keys, and grants write access to them. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, DataNode, grantMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode, grantMethods } from "@pyralog/sdk/data";
 
 const [from, to] = ["/bench/", "/bench0"];
 const waitMsMax = 60_000;

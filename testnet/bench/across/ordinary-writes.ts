@@ -3,7 +3,7 @@
  * none. The first keeps its locks throughout, because another participant is frozen.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { createRpc, fetchAcross } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchAcross } from "@pyralog/sdk/client";
 import { Client } from "../cluster/client.ts";
 import { puts } from "../cluster/loads.ts";
 import { measureCpu, type Side } from "../cluster/side.ts";

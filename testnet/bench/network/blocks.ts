@@ -1,6 +1,6 @@
 /** Follows a chain's blocks over the RPC: how many transactions are in them, and how far apart. */
 import { JsonNode, timeFromRfc3339 } from "@pyralog/chain/types";
-import { createRpc, type Rpc } from "@pyralog/wallet-cli/client";
+import { createRpc, type Rpc } from "@pyralog/sdk/client";
 
 interface Block {
   readonly height: number;

@@ -2,7 +2,7 @@
 import { bytesFromText, base64FromBytes } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import { bech32FromBytes, createNativeCrypto, ethAddress, sha256 } from "@pyralog/chain/crypto";
-import { sendMessage, signTx } from "@pyralog/wallet-cli/client";
+import { sendMessage, signTx } from "@pyralog/sdk/client";
 
 const crypto = createNativeCrypto();
 const denom = "apyr";

@@ -1,4 +1,4 @@
-import { createRpc, fetchAccount } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchAccount } from "@pyralog/sdk/client";
 import type { Local } from "./local.ts";
 import { signSends, type Sender } from "./senders.ts";
 

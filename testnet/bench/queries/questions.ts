@@ -1,7 +1,7 @@
 /** The benchmark's queries as JSON-RPC bodies, and checks of known answers. */
 import { base64FromBytes, bytesFromBase64, hexFromBytes } from "@pyralog/chain/base";
 import { bankQueryWires } from "@pyralog/chain/codec";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { sendCost } from "../network/senders.ts";
 import { denom, funds, recipient, type Accounts } from "./accounts.ts";
 import type { Payments } from "./payments.ts";

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesFromText, defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { DataNode, replicaMethods } from "@pyralog/wallet-cli/client";
+import { DataNode, replicaMethods } from "@pyralog/sdk/data";
 import { controlPath, findEtcd, sendOrder, Session, type OrderFor } from "#processes";
 import { startOriginal } from "../cluster/original.ts";
 import { Endpoint } from "./endpoint.ts";

@@ -4,13 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import {
-  dataMethods,
-  DataNode,
-  NearestNode,
-  shardMethods,
-  ShardRouter,
-} from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode, NearestNode, shardMethods, ShardRouter } from "@pyralog/sdk/data";
 import { Session } from "#processes";
 import type { Figure } from "../measure.ts";
 

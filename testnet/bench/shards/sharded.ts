@@ -2,7 +2,7 @@
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { framed } from "@pyralog/grpc";
-import { DataNode, shardMethods } from "@pyralog/wallet-cli/client";
+import { DataNode, shardMethods } from "@pyralog/sdk/data";
 import { Client } from "../cluster/client.ts";
 import { startLocal, type Shape } from "../network/local.ts";
 

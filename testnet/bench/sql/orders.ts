@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesFromText, defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { bulkMethods, DataNode, querySql } from "@pyralog/wallet-cli/client";
+import { bulkMethods, DataNode, querySql } from "@pyralog/sdk/data";
 import type { Session } from "#processes";
 
 export type Row = readonly [key: string, value: string];

@@ -10,7 +10,7 @@ import {
   homePaths,
   type Overrides,
 } from "@pyralog/node/config";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import type { Figure } from "../measure.ts";
 import { cpuMicrosOf, diskBytesOf } from "../network/usage.ts";
 import { createAccounts } from "../queries/accounts.ts";

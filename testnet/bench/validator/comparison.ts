@@ -1,4 +1,4 @@
-import { createRpc } from "@pyralog/wallet-cli/client";
+import { createRpc } from "@pyralog/sdk/client";
 import type { Figure } from "../measure.ts";
 import { fetchHeight } from "../network/blocks.ts";
 import type { LoadedNode } from "../network/load.ts";

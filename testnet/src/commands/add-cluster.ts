@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { base64FromBytes } from "@pyralog/chain/base";
 import { ConfigError, homePaths, loadValidatorKey } from "@pyralog/node/config";
 import { showAgent } from "@pyralog/node/commands";
-import { createRpc, fetchAdmission } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchAdmission } from "@pyralog/sdk/client";
 import {
   hasChain,
   NetworkError,

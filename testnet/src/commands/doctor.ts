@@ -1,9 +1,8 @@
 /** Checks that this machine meets a local network's requirements. */
-import { statfsSync } from "node:fs";
+import { existsSync, statfsSync } from "node:fs";
 import { freemem } from "node:os";
 import { dirname } from "node:path";
-import { existsSync } from "node:fs";
-import { loadCrypto } from "@pyralog/wallet-cli/keystore";
+import { loadCrypto } from "@pyralog/sdk/keys";
 import {
   basePortDefault,
   findPorts,

@@ -1,5 +1,5 @@
-import { createRpc, fetchBalances, fetchChain } from "@pyralog/wallet-cli/client";
-import { displayFromAmount } from "@pyralog/wallet-cli/render";
+import { createRpc, fetchBalances, fetchChain } from "@pyralog/sdk/client";
+import { displayFromAmount } from "@pyralog/sdk/text";
 import type { NetworkFile } from "#processes";
 
 /** Each account's formatted balance, by name. */

@@ -1,4 +1,4 @@
-import { createRpc, fetchValidators } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchValidators } from "@pyralog/sdk/client";
 import { observeNodes, sendOrder, type NetworkFile, type OrderFor } from "#processes";
 import { operatorOf, validatorAddressOf } from "./operators.ts";
 import { nodeIn, nodesIn, runningNetworkIn } from "./running-network.ts";

@@ -7,13 +7,8 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
-import {
-  accountFromPhrase,
-  createPhrase,
-  devPasswordPath,
-  Keystore,
-  loadCrypto,
-} from "@pyralog/wallet-cli/keystore";
+import { accountFromPhrase, createPhrase, loadCrypto } from "@pyralog/sdk/keys";
+import { devPasswordPath, Keystore } from "@pyralog/wallet-cli/keystore";
 import { NetworkError } from "./network-error.ts";
 
 export interface DevAccount {

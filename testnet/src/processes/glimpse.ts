@@ -1,6 +1,6 @@
 /** Polls each node's progress towards the next block, and describes what is missing. */
 import { statSync } from "node:fs";
-import { createRpc, fetchRound, type Round } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchRound, type Round } from "@pyralog/sdk/client";
 import { logPath } from "./log-file.ts";
 import { observeNodes } from "./observe.ts";
 import { outsideEtcdOf } from "./outside-etcd.ts";

@@ -5,7 +5,7 @@ import {
   fetchPeerCount,
   fetchStatus,
   type BlockSummary,
-} from "@pyralog/wallet-cli/client";
+} from "@pyralog/sdk/client";
 
 export interface Asked {
   readonly name: string;

@@ -1,6 +1,6 @@
 /** A validator that lacks thousands of blocks: it catches up, and votes again by itself. */
 import { defined } from "@pyralog/chain/base";
-import { fetchStatus } from "@pyralog/wallet-cli/client";
+import { fetchStatus } from "@pyralog/sdk/client";
 import type { Fleet } from "./fleet.ts";
 import { signsAfter } from "./signing.ts";
 import { writeChain } from "./write-chain.ts";

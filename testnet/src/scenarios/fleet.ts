@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
 import { parseGenesis, type GenesisDocument } from "@pyralog/chain/types";
 import { homePaths } from "@pyralog/node/config";
-import { createRpc, fetchStatus, type Rpc } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus, type Rpc } from "@pyralog/sdk/client";
 import { violation } from "#checkers";
 import {
   findPorts,

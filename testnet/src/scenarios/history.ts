@@ -15,7 +15,7 @@ import {
   type Block,
   type BlockId,
 } from "@pyralog/chain/types";
-import { fetchStatus, type Rpc } from "@pyralog/wallet-cli/client";
+import { fetchStatus, type Rpc } from "@pyralog/sdk/client";
 import { Agreement, violation } from "#checkers";
 import { ScenarioError } from "./scenario-error.ts";
 import type { Signatures } from "./signatures.ts";

@@ -5,7 +5,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, defined, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { DataNode, dataMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode } from "@pyralog/sdk/data";
 import { sendOrder, type NetworkFile, type NetworkNode, type Order } from "#processes";
 import { Load } from "./record-load.ts";
 import { ScenarioError } from "./scenario-error.ts";

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { defined, equalBytes } from "@pyralog/chain/base";
 import { commitFromJson, JsonNode, parseGenesis, type Commit } from "@pyralog/chain/types";
 import { homePaths, loadValidatorKey, orThrow } from "@pyralog/node/config";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { violation } from "#checkers";
 import {
   sendOrder,

@@ -4,7 +4,7 @@
  */
 import { bankQueryWires } from "@pyralog/chain/codec";
 import { JsonNode, type GenesisDocument } from "@pyralog/chain/types";
-import { fetchStatus, queryApp, type Rpc } from "@pyralog/wallet-cli/client";
+import { fetchStatus, queryApp, type Rpc } from "@pyralog/sdk/client";
 import { violation } from "#checkers";
 
 const service = "/cosmos.bank.v1beta1.Query";

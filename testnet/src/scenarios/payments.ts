@@ -14,8 +14,8 @@ import {
   signTx,
   txHashOf,
   type Rpc,
-} from "@pyralog/wallet-cli/client";
-import { accountFromPhrase, loadCrypto, type Account } from "@pyralog/wallet-cli/keystore";
+} from "@pyralog/sdk/client";
+import { accountFromPhrase, loadCrypto, type Account } from "@pyralog/sdk/keys";
 import type { Fleet } from "./fleet.ts";
 import { ScenarioError } from "./scenario-error.ts";
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { DataNode, dataMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode } from "@pyralog/sdk/data";
 import type { NetworkNode } from "#processes";
 import { ScenarioError } from "./scenario-error.ts";
 

@@ -3,7 +3,7 @@
  * relayed.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { fetchPeerCount } from "@pyralog/wallet-cli/client";
+import { fetchPeerCount } from "@pyralog/sdk/client";
 import type { Fleet } from "./fleet.ts";
 import { assertSilent, signsAfter } from "./signing.ts";
 import { TcpGate } from "./tcp-gate.ts";

@@ -2,7 +2,7 @@
 import { hexFromBytes } from "@pyralog/chain/base";
 import { commitFromJson, JsonNode } from "@pyralog/chain/types";
 import { ConfigError, homePaths, loadValidatorKey } from "@pyralog/node/config";
-import type { Rpc } from "@pyralog/wallet-cli/client";
+import type { Rpc } from "@pyralog/sdk/client";
 import type { Fleet, FleetNode } from "./fleet.ts";
 import { ScenarioError } from "./scenario-error.ts";
 

@@ -2,7 +2,7 @@
 import type { Prng } from "@pyralog/chain/base";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { Node } from "@pyralog/node/validator/drivers";
-import { sendMessage, signTx } from "@pyralog/wallet-cli/client";
+import { sendMessage, signTx } from "@pyralog/sdk/client";
 import { accountOf } from "./node-contents.ts";
 import { simChainId, simDenom, simGasPrice, type SimAccount } from "./sim-genesis.ts";
 import type { SimNode } from "./sim-node.ts";

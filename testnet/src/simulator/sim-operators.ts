@@ -8,7 +8,7 @@ import { keyWire, type Any } from "@pyralog/chain/codec";
 import type { Crypto } from "@pyralog/chain/crypto";
 import { slashingWires } from "@pyralog/governance/slashing";
 import { stakingWires } from "@pyralog/governance/staking";
-import { signTx } from "@pyralog/wallet-cli/client";
+import { signTx } from "@pyralog/sdk/client";
 import type { HeldStake } from "#checkers";
 import { accountOf, delegationOf, stakesOf } from "./node-contents.ts";
 import {

@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { Etcd3 } from "etcd3";
-import { createRpc, fetchBalances } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBalances } from "@pyralog/sdk/client";
 import type { LocalNetwork } from "./a-local-network.ts";
 
 const wallet = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));

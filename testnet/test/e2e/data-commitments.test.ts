@@ -8,9 +8,9 @@ import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { createEtcdServer, type EtcdServer } from "@pyralog/node/api/etcd";
 import * as commands from "@pyralog/wallet-cli/commands";
-import { createClient } from "../../../wallet-cli/src/library/create-client.ts";
-import { accountFromPhrase, createPhrase } from "../../../wallet-cli/src/library/keys.ts";
-import { payer, RollupChain } from "../../../wallet-cli/test/client/a-rollup.ts";
+import { createClient } from "../../../sdk/src/library/create-client.ts";
+import { accountFromPhrase, createPhrase } from "../../../sdk/src/library/keys.ts";
+import { payer, RollupChain } from "../../../sdk/test/client/a-rollup.ts";
 import { aWallet, type Wallet } from "../../../wallet-cli/test/commands/a-wallet.ts";
 import { LoneCluster } from "../kit/lone-cluster.ts";
 

@@ -10,7 +10,7 @@ import { after, before, describe, it } from "mocha";
 import { checkGenesis } from "@pyralog/node/validator/app";
 import { exportState, init, validateGenesis } from "@pyralog/node/commands";
 import { homePaths, loadNode } from "@pyralog/node/config";
-import { createRpc, fetchBalances, fetchStatus, type Coin } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBalances, fetchStatus, type Coin } from "@pyralog/sdk/client";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "./a-local-network.ts";
 import { portOf } from "./port-of.ts";
 

@@ -10,7 +10,7 @@ import { afterEach, beforeEach, describe, it } from "mocha";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { init } from "@pyralog/node/commands";
 import { homePaths } from "@pyralog/node/config";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { aHome, removeHome } from "./a-local-network.ts";
 import { portOf } from "./port-of.ts";
 

@@ -18,10 +18,10 @@ import {
 } from "@pyralog/chain/types";
 import { govWires } from "@pyralog/governance/gov";
 import { alice, bob, Chain, coins, stranger } from "@pyralog/testnet/kit";
-import { createRpc } from "@pyralog/wallet-cli/client";
+import { createRpc } from "@pyralog/sdk/client";
 import * as commands from "@pyralog/wallet-cli/commands";
 import { aBlockId, aCommit, aHeader, aValidatorSet } from "../../../chain/test/types/values.ts";
-import { connect } from "../../../wallet-cli/src/library/client.ts";
+import { connect } from "../../../sdk/src/library/client.ts";
 import { aWallet } from "../../../wallet-cli/test/commands/a-wallet.ts";
 
 type Answer = Record<string, unknown>;

@@ -4,14 +4,9 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import {
-  dataMethods,
-  DataNode,
-  fetchAcross,
-  fetchBalances,
-  grantMethods,
-} from "@pyralog/wallet-cli/client";
-import { addressFromText } from "@pyralog/wallet-cli/render";
+import { dataMethods, DataNode, grantMethods } from "@pyralog/sdk/data";
+import { fetchAcross, fetchBalances } from "@pyralog/sdk/client";
+import { addressFromText } from "@pyralog/sdk/text";
 import { acrossFailpoints } from "@pyralog/testnet/failpoints";
 import { dieAt, Fleet, tinyCache } from "@pyralog/testnet/scenarios";
 import { Buyer } from "../../bench/across/buyer.ts";

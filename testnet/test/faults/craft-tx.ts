@@ -3,8 +3,8 @@
  */
 import { bytesFromHex, concatBytes, hexFromBytes } from "@pyralog/chain/base";
 import { keccak256 } from "@pyralog/chain/crypto";
-import { fetchAccount, type Rpc } from "@pyralog/wallet-cli/client";
-import { accountFromPhrase, loadCrypto } from "@pyralog/wallet-cli/keystore";
+import { fetchAccount, type Rpc } from "@pyralog/sdk/client";
+import { accountFromPhrase, loadCrypto } from "@pyralog/sdk/keys";
 import { MsgSend } from "cosmjs-types/cosmos/bank/v1beta1/tx";
 import { PubKey } from "cosmjs-types/cosmos/crypto/secp256k1/keys";
 import { AuthInfo, SignDoc, TxBody, TxRaw } from "cosmjs-types/cosmos/tx/v1beta1/tx";

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ChainError } from "@pyralog/chain/base";
-import { connectData, type DataClient } from "../../../wallet-cli/src/library/client.ts";
+import { connectData, type DataClient } from "../../../sdk/src/library/data.ts";
 import { portOf } from "../e2e/port-of.ts";
 import { Shell } from "./a-shell.ts";
 

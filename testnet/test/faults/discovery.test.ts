@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { init, showNodeId } from "@pyralog/node/commands";
-import { DataNode, discoveryMethods } from "@pyralog/wallet-cli/client";
+import { DataNode, discoveryMethods } from "@pyralog/sdk/data";
 import { portOf } from "../e2e/port-of.ts";
 import { Shell } from "./a-shell.ts";
 

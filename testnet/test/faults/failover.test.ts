@@ -17,7 +17,7 @@ import {
 } from "@pyralog/node/config";
 import { openDisk } from "@pyralog/node/io";
 import { SignStore } from "@pyralog/node/validator/signer";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { loadNetworkFile, sendOrder, type NetworkFile, type NetworkNode } from "#processes";
 import { loseSigners, signerAmong } from "#scenarios";
 import { isLong } from "../../../chain/test/sized.ts";

@@ -12,7 +12,7 @@ import { promisify } from "node:util";
 import { after, afterEach, before, describe, it } from "mocha";
 import { parseGenesis } from "@pyralog/chain/types";
 import { followMoney, supplyAtGenesis, type Money } from "@pyralog/testnet/scenarios";
-import { createRpc, fetchProposal, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchProposal, fetchStatus } from "@pyralog/sdk/client";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 
 const wallet = fileURLToPath(new URL("../../../wallet-cli/bin/pyralog.js", import.meta.url));

@@ -10,7 +10,7 @@ import { base64FromBytes } from "@pyralog/chain/base";
 import { validatorAddress } from "@pyralog/chain/types";
 import type { Channel } from "@pyralog/node/ports";
 import { Fleet } from "@pyralog/testnet/scenarios";
-import { fetchPeerCount, fetchStatus } from "@pyralog/wallet-cli/client";
+import { fetchPeerCount, fetchStatus } from "@pyralog/sdk/client";
 import { after, afterEach, before, describe, it } from "mocha";
 import { WebSocket } from "ws";
 import { aHome, removeHome } from "../e2e/a-local-network.ts";

@@ -5,7 +5,7 @@ import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
-import { createRpc, fetchBlocks, fetchPeerCount, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBlocks, fetchPeerCount, fetchStatus } from "@pyralog/sdk/client";
 import { Session } from "@pyralog/testnet/processes";
 import { isLong } from "../../../chain/test/sized.ts";
 import { isPortFree } from "../../src/processes/ports.ts";

@@ -8,12 +8,17 @@ import { once } from "node:events";
 import { readdirSync } from "node:fs";
 import { after, before, describe, it } from "mocha";
 import { bytesFromBase64, defined, hexFromBytes } from "@pyralog/chain/base";
-import { createRpc, fetchDelegations, fetchValidators, type Rpc } from "@pyralog/wallet-cli/client";
+import {
+  createRpc,
+  fetchDelegations,
+  fetchValidators,
+  textAt,
+  type Rpc,
+} from "@pyralog/sdk/client";
 import {
   QuerySupplyOfRequest,
   QuerySupplyOfResponse,
 } from "cosmjs-types/cosmos/bank/v1beta1/query";
-import { textAt } from "../../../wallet-cli/src/client/json.ts";
 import { removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import {
   aReleasedHome,

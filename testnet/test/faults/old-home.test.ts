@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { createPublicClient, http } from "viem";
-import { createRpc, fetchBalances, fetchDelegations } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBalances, fetchDelegations } from "@pyralog/sdk/client";
 import { removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import {
   aReleasedHome,

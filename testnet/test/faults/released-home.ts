@@ -12,9 +12,9 @@ import {
   fetchBalances,
   fetchStatus,
   findTx,
+  textAt,
   type Rpc,
-} from "@pyralog/wallet-cli/client";
-import { textAt } from "../../../wallet-cli/src/client/json.ts";
+} from "@pyralog/sdk/client";
 import { aHome, type LocalNetwork } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { JsonNode } from "@pyralog/chain/types";
 import { lastLogLine, logPath, NodeProcess } from "@pyralog/testnet/processes";
-import { createRpc } from "@pyralog/wallet-cli/client";
+import { createRpc } from "@pyralog/sdk/client";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
 

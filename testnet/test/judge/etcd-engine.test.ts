@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { saveSettings } from "@pyralog/node/config";
-import { createRpc, fetchBalances } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchBalances } from "@pyralog/sdk/client";
 import { controlPath } from "../../src/processes/control.ts";
 import { openLocalNetwork } from "../../src/processes/local-network.ts";
 import { saveNetworkFile } from "../../src/processes/network-file.ts";

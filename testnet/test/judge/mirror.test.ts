@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { DataNode, dataMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode } from "@pyralog/sdk/data";
 import { findEtcd } from "#processes";
 import { Running } from "./etcd/running.ts";
 import { startOriginal, startOurs, type Side } from "./etcd/side.ts";

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { findEtcd } from "#processes";
-import { connectData } from "../../../wallet-cli/src/library/client.ts";
+import { connectData } from "../../../sdk/src/library/data.ts";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
 
 const programs = findEtcd();

@@ -9,10 +9,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { promisify } from "node:util";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { DataNode, shardMethods } from "@pyralog/wallet-cli/client";
+import { DataNode, shardMethods } from "@pyralog/sdk/data";
 import { findEtcd } from "#processes";
-import { connectActors } from "../../../wallet-cli/src/library/actors.ts";
-import { connectData } from "../../../wallet-cli/src/library/client.ts";
+import { connectActors } from "../../../sdk/src/library/actors.ts";
+import { connectData } from "../../../sdk/src/library/data.ts";
 import { aHome, removeHome, startLocalNetwork } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
 

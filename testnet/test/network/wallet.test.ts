@@ -8,7 +8,7 @@ import { fileURLToPath } from "node:url";
 import { before, describe, it } from "mocha";
 import { parseGenesis, type GenesisDocument } from "@pyralog/chain/types";
 import { checkMoney, supplyAtGenesis } from "@pyralog/testnet/scenarios";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import type { LocalNetwork } from "../e2e/a-local-network.ts";
 import { sharedNetwork } from "./shared-network.ts";
 

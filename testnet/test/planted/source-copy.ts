@@ -26,6 +26,7 @@ const packages = [
   "explorer",
   "grpc",
   "node",
+  "sdk",
   "wallet-cli",
   "testnet",
 ];

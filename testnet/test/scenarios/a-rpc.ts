@@ -1,5 +1,5 @@
 /** A node's RPC that answers what the test says. */
-import type { Rpc } from "@pyralog/wallet-cli/client";
+import type { Rpc } from "@pyralog/sdk/client";
 
 type Answer = (params: Readonly<Record<string, unknown>>) => unknown;
 

@@ -7,7 +7,7 @@ import {
   followMoney,
   supplyAtGenesis,
 } from "@pyralog/testnet/scenarios";
-import { ClientError, type Rpc } from "@pyralog/wallet-cli/client";
+import { ClientError, type Rpc } from "@pyralog/sdk/client";
 import { describe, it } from "mocha";
 import { aGenesis } from "./a-genesis.ts";
 import { anRpc } from "./a-rpc.ts";

@@ -13,7 +13,7 @@ import {
   type Json,
 } from "@pyralog/chain/types";
 import { History, Signatures } from "@pyralog/testnet/scenarios";
-import type { Rpc } from "@pyralog/wallet-cli/client";
+import type { Rpc } from "@pyralog/sdk/client";
 import { beforeEach, describe, it } from "mocha";
 import {
   aBlock,

@@ -1,6 +1,6 @@
 /** The flags of every command that talks to a data port, named as `etcdctl` names them. */
 import { Option, type Command } from "commander";
-import type { DataPlace } from "#commands";
+import type { DataPlace } from "@pyralog/sdk/data";
 import { givenIn, type OwnOptions } from "./run.ts";
 
 export const connectionGroup = "Connection flags, for commands that use a cluster's data port:";

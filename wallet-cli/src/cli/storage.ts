@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import type { DataPlace } from "#commands";
+import type { DataPlace } from "@pyralog/sdk/data";
 import { atPlace, placeIn } from "./data-place.ts";
 import { givenIn, run, textOf, type OwnOptions } from "./run.ts";
 

@@ -1,4 +1,4 @@
-import { usage } from "./command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "./context.ts";
 import { isSettingName, saveSettings, settingNames, type SettingName } from "./settings.ts";
 

@@ -1,60 +1,44 @@
 import { equalBytes } from "@pyralog/chain/base";
-import { createRpc, fetchChain, type Chain, type Rpc } from "#client";
-import { isKeyName, KeystoreError, Keystore, loadDevPassword, type SecretPart } from "#keystore";
+import { createRpc, fetchChain, type Chain, type Rpc } from "@pyralog/sdk/client";
+import { isKeyName, Keystore, loadDevPassword } from "#keystore";
+import { KeystoreError } from "@pyralog/sdk/keys";
+import type { SecretPart } from "@pyralog/sdk/files";
+import { addressFromText, hasAddressShape, isAddressLike } from "@pyralog/sdk/text";
+import { Output } from "#render";
 import {
-  addressFromText,
-  bech32FromAddress,
-  hasAddressShape,
-  hexFromAddress,
-  isAddressLike,
-  Output,
-} from "#render";
-import { usage } from "./command-error.ts";
-import { findLocalNetwork, isLocalWithoutChain } from "./local-network.ts";
+  spelled,
+  usage,
+  type CallContext,
+  type CallOptions,
+  type Party,
+  type Prover,
+} from "@pyralog/sdk/context";
+import { findLocalNetwork, isLocalWithoutChain, localEndpoints } from "./local-network.ts";
 import { passwordsFromFile } from "./password-file.ts";
 import { createPrompter, type Prompter } from "./prompter.ts";
-import { loadProver, type Prover } from "./shield/prover.ts";
 import { loadSettings, resolveHome, type Settings } from "./settings.ts";
 
 /** The options that every command takes, as commander names them. */
-export interface GlobalOptions {
+export interface GlobalOptions extends CallOptions {
   readonly node?: string;
   readonly home?: string;
   readonly from?: string;
   readonly json?: boolean;
   readonly yes?: boolean;
-  readonly dryRun?: boolean;
-  readonly gas?: string;
-  readonly fees?: string;
-  readonly memo?: string;
-  readonly wait?: string;
-  readonly passwordFile?: string;
   readonly verify?: boolean;
   readonly trust?: string;
   readonly trustPeriod?: string;
   readonly witness?: readonly string[];
-  /** A file or URL; only for commands that prove. */
-  readonly provingKey?: string | undefined;
-  /** Only for `rollup` commands. */
-  readonly sequencer?: string;
-  readonly rollup?: string;
-  readonly timeout?: string;
-  /** As `fees`, but for a signed rollup operation alone. Only programs set it. */
-  readonly operationFee?: string;
 }
 
-export interface Party {
-  readonly address: Uint8Array;
-  /** The key's name, if it is a local key. */
-  readonly name: string | undefined;
-}
+export type { Party };
 
 const nodeDefault = "http://127.0.0.1:26657";
 const prefixDefault = "pyr";
 /** A latest block older than this suggests that the node or the chain has stalled. */
 const headSecondsMax = 60;
 
-export class Context {
+export class Context implements CallContext {
   readonly options: GlobalOptions;
   readonly home: string;
   /** Holds scans of the shielded pool, and proving keys of earlier releases. Default: the home. */
@@ -64,7 +48,7 @@ export class Context {
   readonly keystore: Keystore;
   readonly settings: Settings;
   #rpc: Rpc | undefined;
-  readonly #prover: Prover | undefined;
+  readonly prover: Prover | undefined;
   #chain: Promise<Chain> | undefined;
 
   constructor(
@@ -84,7 +68,7 @@ export class Context {
     this.prompter = parts.prompter ?? createPrompter({ yes: options.yes === true });
     this.keystore = new Keystore(this.home);
     this.#rpc = parts.rpc;
-    this.#prover = parts.prover;
+    this.prover = parts.prover;
     this.settings = loadSettings(this.home);
   }
 
@@ -104,8 +88,8 @@ export class Context {
     return this.#rpc;
   }
 
-  async prover(): Promise<Prover> {
-    return this.#prover ?? (await loadProver());
+  get localEndpoint(): string | undefined {
+    return [...localEndpoints(this.home).values()][0];
   }
 
   /** Fetched once per command. */
@@ -124,7 +108,7 @@ export class Context {
 
   /** An address in bech32 and in hex, for output. */
   spelled(address: Uint8Array, prefix: string): { readonly address: string; readonly hex: string } {
-    return { address: bech32FromAddress(address, prefix), hex: hexFromAddress(address) };
+    return spelled(address, prefix);
   }
 
   /** Resolves a key name or an address. */

@@ -6,7 +6,6 @@ export { showBalance } from "./account/balance.ts";
 export { showHistory } from "./account/history.ts";
 export { showAccount } from "./account/show.ts";
 export { carryOut, carryOutWith } from "./carry-out.ts";
-export { CommandError, type CommandErrorCode } from "./command-error.ts";
 export { getSetting, setSetting, showConfig, unsetSetting } from "./config.ts";
 export { Context, type GlobalOptions } from "./context.ts";
 export { exitCodes, type ExitCode } from "./exit-code.ts";
@@ -18,12 +17,8 @@ export { listKeys } from "./keys/list.ts";
 export { newKey } from "./keys/new.ts";
 export { showKey } from "./keys/show.ts";
 export type { Prompter } from "./prompter.ts";
-export { holdsSecret, refuseSecrets, secretTyped, type Place } from "./refuse-secrets.ts";
+export { holdsSecret } from "./refuse-secrets.ts";
 export { showStatus } from "./status.ts";
-export { assertHolds, draftTx } from "./tx/draft-tx.ts";
-export { hashFromText } from "./tx/hash-from-text.ts";
-export { refuseLostRecipient } from "./tx/refuse-recipient.ts";
-export { sendSigned } from "./tx/send-signed.ts";
 export { sendTx } from "./tx/send.ts";
 export { showTx } from "./tx/show.ts";
 export { waitTx } from "./tx/wait.ts";
@@ -46,13 +41,10 @@ export { rotateKey } from "./validator/rotate-key.ts";
 export { showValidator } from "./validator/show.ts";
 export { askContract } from "./contract/call.ts";
 export { deployContract, sendToContract } from "./contract/send.ts";
-export { feesOf, idIn, sendAcross } from "./across/send.ts";
-export { stepsFromText, txnFromSteps } from "./across/steps.ts";
-export { anyFromSubmission, createSubmission, type Submission } from "./across/submission.ts";
-export { awaitOutcome, showOutcome } from "./across/outcome.ts";
+export { sendAcross } from "./across/send.ts";
+export { showOutcome } from "./across/outcome.ts";
 export * from "./proving/verbs.ts";
 export { buildProver, showProver } from "./proving/prover.ts";
-export type { Prover } from "./shield/prover.ts";
 export {
   depositShielded,
   disclose,
@@ -79,13 +71,12 @@ export {
   verifyTransition,
   withdrawFromRollup,
 } from "./rollup/verbs.ts";
-export type { DataPlace } from "./data/on-node.ts";
 export { getRecords, putRecord, watchRecords } from "./data/records.ts";
 export { deleteRecords } from "./data/delete.ts";
 export { exportRecords } from "./data/export.ts";
 export { importRecords } from "./data/import.ts";
 export { proveFinality } from "./finality/verbs.ts";
-export { provedReads, verifyIfAsked } from "./verify/load.ts";
+export { verifyIfAsked } from "./verify/load.ts";
 export { changeSet, incrementCounter, listConflicts } from "./data/crdt.ts";
 export { addShard, listShards, removeShard, skipShard } from "./shard/shards.ts";
 export { balanceShards, cancelMove, moveShard } from "./shard/moves.ts";
@@ -105,3 +96,4 @@ export { callActor, listDeadLetters, runActors, sendToActor, showActor } from ".
 export { evaluateVdf, openFile, sealFile, verifyVdf } from "./delay/verbs.ts";
 export { runSql } from "./sql/verbs.ts";
 export * from "./table/verbs.ts";
+export { CommandError, refuseSecrets, secretTyped, type Place } from "@pyralog/sdk/context";

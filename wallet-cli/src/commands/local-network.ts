@@ -1,7 +1,7 @@
 /** Reads `network.json`, which describes a local network in the home. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { parseJson, readInputFile } from "./json-input.ts";
+import { parseJson, readInputFile } from "@pyralog/sdk/files";
 
 export interface LocalNetwork {
   readonly rpc: string;

@@ -1,6 +1,6 @@
-import { usage } from "./command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "./context.ts";
-import { newPasswordFromFile } from "./password-file.ts";
+import { newPasswordFromFile } from "@pyralog/sdk/files";
 
 /** Reads a new password from `--password-file`, or prompts for it twice. */
 export async function newPassword(context: Context, name: string): Promise<string> {

@@ -5,7 +5,7 @@
 import { createInterface, type Interface } from "node:readline";
 import { Transform, type TransformCallback } from "node:stream";
 import { encodingOf } from "@pyralog/chain/base";
-import { CommandError } from "./command-error.ts";
+import { CommandError } from "@pyralog/sdk/context";
 
 export interface Prompter {
   /** @throws CommandError `REFUSED_BY_USER`, or `CANNOT_ASK` without a terminal. */

@@ -2,9 +2,8 @@
 import { existsSync, mkdirSync, renameSync, writeFileSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join, resolve } from "node:path";
-import { readTextFile } from "#keystore";
-import { usage } from "./command-error.ts";
-import { assertNoRepeats, isObject } from "./json-input.ts";
+import { assertNoRepeats, isObject, readTextFile } from "@pyralog/sdk/files";
+import { usage } from "@pyralog/sdk/context";
 
 export const settingNames = ["node", "from", "gas-price", "prefix", "sequencer"] as const;
 export type SettingName = (typeof settingNames)[number];

@@ -1,5 +1,5 @@
-import { fetchPeerCount, fetchStatus } from "#client";
-import { plain } from "#render";
+import { fetchPeerCount, fetchStatus } from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "./context.ts";
 
 export async function showStatus(context: Context): Promise<void> {

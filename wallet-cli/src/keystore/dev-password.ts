@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import { readTextFile } from "./read-text-file.ts";
+import { readTextFile } from "@pyralog/sdk/files";
 
 /** The password of development keys, stored in plain text beside them with mode 0600. */
 export function devPasswordPath(home: string): string {

@@ -1,4 +1,4 @@
-import { KeystoreError } from "./keystore-error.ts";
+import { KeystoreError } from "@pyralog/sdk/keys";
 
 const pattern = /^[a-z][a-z0-9_-]{0,31}$/;
 /** Names that would be parsed as an address. */

@@ -2,20 +2,10 @@
 import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { equalBytes } from "@pyralog/chain/base";
-import {
-  decryptKey,
-  encryptKeys,
-  publicPartOf,
-  type PublicPart,
-  type SecretPart,
-} from "./key-file.ts";
+import { decryptKey, readTextFile, type SecretPart } from "@pyralog/sdk/files";
+import { KeystoreError, type StoredKey } from "@pyralog/sdk/keys";
+import { encryptKeys, publicPartOf } from "./key-file.ts";
 import { assertKeyName, assertNewKeyName, isKeyName } from "./key-name.ts";
-import { KeystoreError } from "./keystore-error.ts";
-import { readTextFile } from "./read-text-file.ts";
-
-export interface StoredKey extends PublicPart {
-  readonly name: string;
-}
 
 export interface KeyToAdd extends StoredKey {
   readonly secret: SecretPart;

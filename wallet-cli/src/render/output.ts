@@ -1,11 +1,5 @@
 /** A command's output. With `--json`, stdout carries one object, and messages go to stderr. */
-import type { JsonObject } from "@pyralog/chain/types";
-import { plain, withoutControls } from "./plain.ts";
-
-export interface Result {
-  readonly json: JsonObject;
-  readonly text: string;
-}
+import { plain, withoutControls, type Result } from "@pyralog/sdk/text";
 
 export interface Streams {
   readonly out: { write(text: string): unknown };

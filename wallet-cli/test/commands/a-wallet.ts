@@ -7,17 +7,17 @@ import { PassThrough } from "node:stream";
 import { hexFromBytes } from "@pyralog/chain/base";
 import {
   carryOutWith,
-  CommandError,
   Context,
   type ExitCode,
   type GlobalOptions,
   type Prompter,
-  type Prover,
 } from "@pyralog/wallet-cli/commands";
-import type { Rpc } from "@pyralog/wallet-cli/client";
-import { accountFromPhrase, createPhrase, loadCrypto } from "@pyralog/wallet-cli/keystore";
-import { bech32FromAddress, Output } from "@pyralog/wallet-cli/render";
-import { FakeChain } from "../client/a-chain.ts";
+import { CommandError, type Prover } from "@pyralog/sdk/context";
+import type { Rpc } from "@pyralog/sdk/client";
+import { accountFromPhrase, createPhrase, loadCrypto } from "@pyralog/sdk/keys";
+import { bech32FromAddress } from "@pyralog/sdk/text";
+import { Output } from "@pyralog/wallet-cli/render";
+import { FakeChain } from "../../../sdk/test/client/a-chain.ts";
 
 export const password = "correct horse";
 

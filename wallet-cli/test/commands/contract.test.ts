@@ -15,7 +15,7 @@ import {
   type Context,
   type ExitCode,
 } from "@pyralog/wallet-cli/commands";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 const token = fileURLToPath(new URL("../../../node/test/api/ethereum/token.json", import.meta.url));

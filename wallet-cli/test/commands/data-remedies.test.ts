@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { ChainError } from "@pyralog/chain/base";
-import { ClientError } from "@pyralog/wallet-cli/client";
-import { explained } from "../../src/commands/data/remedies.ts";
+import { ClientError } from "@pyralog/sdk/client";
+import { explained } from "@pyralog/sdk/data";
 
 const refusal = (text: string): ClientError =>
   new ClientError({ code: "RPC_REFUSED", message: `etcdserver: ${text}` });

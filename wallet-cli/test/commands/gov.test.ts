@@ -20,7 +20,7 @@ import {
   vote,
   type Context,
 } from "@pyralog/wallet-cli/commands";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { assertFits, aWallet, type Wallet } from "./a-wallet.ts";
 
 const upgrading = (name: string, height = "90000"): unknown => ({

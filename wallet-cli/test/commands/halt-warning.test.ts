@@ -10,7 +10,7 @@ import {
   type Context,
 } from "@pyralog/wallet-cli/commands";
 import { haltingPower, type Candidate } from "../../src/commands/stake/silent-power.ts";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 type Command = (context: Context) => Promise<void>;

@@ -11,8 +11,8 @@ import {
   showValidator,
   type Context,
 } from "@pyralog/wallet-cli/commands";
-import { hexFromAddress } from "@pyralog/wallet-cli/render";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { hexFromAddress } from "@pyralog/sdk/text";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 function spellingsOf(address: string): readonly [string, string, string, string] {

@@ -5,8 +5,8 @@ import { after, before, describe, it } from "mocha";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { moduleAddress } from "@pyralog/chain/execution";
 import { exitCodes, propose, showProposal, type GlobalOptions } from "@pyralog/wallet-cli/commands";
-import { anyFromJson, jsonFromAny, knownType } from "#words";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { anyFromJson, jsonFromAny, knownType } from "@pyralog/sdk/words";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 const gov = bech32FromBytes({ prefix: "pyr", bytes: moduleAddress("gov") });

@@ -7,9 +7,9 @@ import {
   exitCodes,
   initCeremony,
   type GlobalOptions,
-  type Prover,
 } from "@pyralog/wallet-cli/commands";
-import { FakePool, standInProver } from "../client/a-pool.ts";
+import type { Prover } from "@pyralog/sdk/context";
+import { FakePool, standInProver } from "../../../sdk/test/client/a-pool.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 const hash = "ef".repeat(32);

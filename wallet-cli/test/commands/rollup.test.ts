@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromHex } from "@pyralog/chain/base";
 import { depositWire } from "@pyralog/circuits/rollup-wires";
-import { fetchBalances, textAt } from "@pyralog/wallet-cli/client";
+import { fetchBalances, textAt } from "@pyralog/sdk/client";
 import {
   depositToRollup,
   exitCodes,
@@ -17,9 +17,8 @@ import {
   type Context,
 } from "@pyralog/wallet-cli/commands";
 import { rollupPerson } from "../../src/commands/rollup/person.ts";
-import { sendOperation } from "../../src/commands/rollup/send-operation.ts";
-import { answerOperation } from "../../src/commands/rollup/sent.ts";
-import { payer, RollupChain } from "../client/a-rollup.ts";
+import { answerOperation, sendOperation } from "@pyralog/sdk/rollup";
+import { payer, RollupChain } from "../../../sdk/test/client/a-rollup.ts";
 import { aWallet, type Wallet } from "./a-wallet.ts";
 
 type Command = (context: Context) => Promise<void>;

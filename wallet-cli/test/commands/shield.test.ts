@@ -22,7 +22,7 @@ import {
   type ExitCode,
   type GlobalOptions,
 } from "@pyralog/wallet-cli/commands";
-import { FakePool, standInProver } from "../client/a-pool.ts";
+import { FakePool, standInProver } from "../../../sdk/test/client/a-pool.ts";
 import { assertFits, aWallet, type Wallet } from "./a-wallet.ts";
 
 const pyr = 10n ** 18n;

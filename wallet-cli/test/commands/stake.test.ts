@@ -17,7 +17,7 @@ import {
   withdrawRewards,
   type Context,
 } from "@pyralog/wallet-cli/commands";
-import { WholeChain } from "../client/a-whole-chain.ts";
+import { WholeChain } from "../../../sdk/test/client/a-whole-chain.ts";
 import { assertFits, aWallet, type Wallet } from "./a-wallet.ts";
 
 const publicKey = Buffer.alloc(32, 7).toString("base64");

@@ -3,7 +3,7 @@ import { after, before, beforeEach, describe, it } from "mocha";
 import { decryptKeystoreJson } from "ethers";
 import { exitCodes, sendTx, showTx } from "@pyralog/wallet-cli/commands";
 import { Keystore } from "@pyralog/wallet-cli/keystore";
-import { bech32FromAddress } from "@pyralog/wallet-cli/render";
+import { bech32FromAddress } from "@pyralog/sdk/text";
 import { addPeople, resetChain, pyr, ready, send } from "./a-payment.ts";
 import { aWallet, password, type Wallet } from "./a-wallet.ts";
 

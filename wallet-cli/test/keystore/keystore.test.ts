@@ -17,14 +17,12 @@ import { bytesFromHex, bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import {
   accountFromPhrase,
   createPhrase,
-  decryptKey,
-  isKeyName,
-  Keystore,
   KeystoreError,
   loadCrypto,
   type KeystoreErrorCode,
-  type KeyToAdd,
-} from "@pyralog/wallet-cli/keystore";
+} from "@pyralog/sdk/keys";
+import { decryptKey } from "@pyralog/sdk/files";
+import { isKeyName, Keystore, type KeyToAdd } from "@pyralog/wallet-cli/keystore";
 
 const homes: string[] = [];
 const password = "correct horse";

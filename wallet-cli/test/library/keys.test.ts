@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { describe, it } from "mocha";
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
-import { hexFromAddress } from "@pyralog/wallet-cli/render";
-import { accountFromKeyFile, accountFromPhrase } from "../../src/library/keys.ts";
+import { hexFromAddress } from "@pyralog/sdk/text";
+import { accountFromKeyFile, accountFromPhrase } from "../../../sdk/src/library/keys.ts";
 import { aWallet, password } from "../commands/a-wallet.ts";
 
 describe("pyralog-network/keys", () => {

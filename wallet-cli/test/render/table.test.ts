@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
-import { plain, tableFromRows } from "@pyralog/wallet-cli/render";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "@pyralog/wallet-cli/render";
 
 describe("tableFromRows", () => {
   it("lines up columns and ends no line in spaces", () => {

@@ -7,8 +7,8 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
-import { bigintAt, textAt } from "@pyralog/wallet-cli/client";
-import { displayFromAmount } from "@pyralog/wallet-cli/render";
+import { bigintAt, textAt } from "@pyralog/sdk/client";
+import { displayFromAmount } from "@pyralog/sdk/text";
 import { sendOrder, type NetworkNode, type Session } from "#processes";
 import { runWallet } from "./wallet.ts";
 

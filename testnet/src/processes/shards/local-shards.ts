@@ -69,7 +69,7 @@ export async function enrolShards(
 ): Promise<void> {
   for (const { name, home, dataPort } of nodes) {
     if (!name.endsWith("n0") || existsSync(join(home, enrolledName))) continue;
-    const { DataNode, enrolShard } = await import("@pyralog/wallet-cli/client");
+    const { DataNode, enrolShard } = await import("@pyralog/sdk/data");
     const at = new DataNode(`127.0.0.1:${root.dataPort}`);
     const added = new DataNode(`127.0.0.1:${dataPort}`);
     try {

@@ -1,7 +1,7 @@
 /** The calls that the large store's scenario and benchmark make. */
 import { etcd } from "@pyralog/chain/codec";
 import type { GrpcMethod } from "@pyralog/grpc";
-import { bulkMethods, dataMethods } from "@pyralog/wallet-cli/client";
+import { bulkMethods, dataMethods } from "@pyralog/sdk/data";
 
 export const storeMethods = {
   put: rooted(dataMethods.put),

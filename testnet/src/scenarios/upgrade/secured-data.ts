@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, defined, textFromBytes } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
-import { DataNode } from "@pyralog/wallet-cli/client";
+import { DataNode } from "@pyralog/sdk/data";
 import { violation } from "#checkers";
 import type { NetworkNode } from "#processes";
 import { Load } from "../record-load.ts";

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { defined } from "@pyralog/chain/base";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { fillKeystore, loadDevAccounts, operatorName } from "#processes";
 import { votingSeconds, type MixedNetwork } from "./mixed-network.ts";
 

@@ -13,7 +13,7 @@ import {
 } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
 import { baseFeeOf } from "@pyralog/contracts";
-import { sendMessage, signTx } from "@pyralog/wallet-cli/client";
+import { sendMessage, signTx } from "@pyralog/sdk/client";
 import { violation } from "#checkers";
 import { accountOf } from "../node-contents.ts";
 import type { SimCrypto } from "../sim-crypto.ts";

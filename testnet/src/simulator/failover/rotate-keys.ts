@@ -2,7 +2,7 @@
 import { defined } from "@pyralog/chain/base";
 import { keyWire } from "@pyralog/chain/codec";
 import { rotationLimits, rotationWires } from "@pyralog/governance/staking";
-import { signTx } from "@pyralog/wallet-cli/client";
+import { signTx } from "@pyralog/sdk/client";
 import { simChainId as chainId, simDenom, simGasPrice, simOperators } from "../sim-genesis.ts";
 import { anyOf } from "../stake-messages.ts";
 import { rotatedSecret } from "./machine.ts";

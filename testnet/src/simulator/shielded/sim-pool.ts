@@ -6,7 +6,7 @@ import { fromBigEndian, hexFromBytes, type Prng } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { ProofChecker, Timers } from "@pyralog/node/ports";
-import { signTx } from "@pyralog/wallet-cli/client";
+import { signTx } from "@pyralog/sdk/client";
 import { violation } from "#checkers";
 import { accountOf } from "../node-contents.ts";
 import { simAccount, simChainId, simDenom, simGasPrice, type SimAccount } from "../sim-genesis.ts";

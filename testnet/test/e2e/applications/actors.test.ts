@@ -3,9 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { Etcd3 } from "etcd3";
 import fc from "fast-check";
 import { after, afterEach, before, beforeEach, describe, it } from "mocha";
-import { Layout, ops, Store, writtenAt } from "@pyralog/wallet-cli/actors";
-import { runBucket } from "../../../../wallet-cli/src/actors/bucket.ts";
-import { connectActors } from "../../../../wallet-cli/src/library/actors.ts";
+import { Layout, ops, runBucket, Store, writtenAt } from "@pyralog/sdk/actors";
+import { connectActors } from "../../../../sdk/src/library/actors.ts";
 import { aDataPort } from "../a-data-port.ts";
 
 async function until(isReached) {

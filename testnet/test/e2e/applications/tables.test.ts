@@ -7,8 +7,8 @@ import { afterEach, beforeEach, describe, it } from "mocha";
 import { etcd } from "@pyralog/chain/codec";
 import { raiseLevelRequest } from "@pyralog/node/cluster/machine";
 import * as exported from "@pyralog/wallet-cli/commands";
-import { connectActors } from "../../../../wallet-cli/src/library/actors.ts";
-import { connectData } from "../../../../wallet-cli/src/library/data.ts";
+import { connectActors } from "../../../../sdk/src/library/actors.ts";
+import { connectData } from "../../../../sdk/src/library/data.ts";
 import { aWallet } from "../../../../wallet-cli/test/commands/a-wallet.ts";
 import { aDataPort } from "../a-data-port.ts";
 

@@ -4,7 +4,7 @@ import { solveStamp, stampHeader } from "@pyralog/chain/stamps";
 import { createExplorerServer } from "@pyralog/node/api/explorer";
 import { createStampGuard } from "@pyralog/node/api/http";
 import { callRpc, systemClock, systemTimers } from "@pyralog/node/io";
-import { createRpc, runSearch, sendStamped } from "@pyralog/wallet-cli/client";
+import { createRpc, runSearch, sendStamped } from "@pyralog/sdk/client";
 import { nextMessage, RpcFixture } from "../rpc-fixture.ts";
 
 const stamps = { bits: 6, bitsMax: 10, requestsPerSecond: 20 };

@@ -8,7 +8,7 @@ import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
-import { connectActors } from "../../../../wallet-cli/src/library/actors.ts";
+import { connectActors } from "../../../../sdk/src/library/actors.ts";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const program = fileURLToPath(new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url));

@@ -10,7 +10,7 @@ import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
 import { findEtcd } from "@pyralog/testnet/processes";
 import { sized } from "../../../../chain/test/sized.ts";
-import { connectActors } from "../../../../wallet-cli/src/library/actors.ts";
+import { connectActors } from "../../../../sdk/src/library/actors.ts";
 import { startOriginal } from "../../../bench/cluster/original.ts";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 import { portOf } from "../../e2e/port-of.ts";

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, createPrng } from "@pyralog/chain/base";
-import { dataMethods, shardMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, shardMethods } from "@pyralog/sdk/data";
 import { controlPath, sendOrder, Session } from "#processes";
 import { sized } from "../../../../chain/test/sized.ts";
 import { portOf } from "../../e2e/port-of.ts";

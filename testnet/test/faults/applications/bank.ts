@@ -3,7 +3,8 @@ import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { ClientError, dataMethods, DataNode } from "@pyralog/wallet-cli/client";
+import { ClientError } from "@pyralog/sdk/client";
+import { dataMethods, DataNode } from "@pyralog/sdk/data";
 import { RegisterHistory } from "#checkers";
 
 export const branches = ["/bank/0/", "/bank/1/", "/bank/2/"];

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, DataNode, shardMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode, shardMethods } from "@pyralog/sdk/data";
 import { RegisterHistory } from "#checkers";
 import { controlPath, sendOrder, Session } from "#processes";
 import { isLong } from "../../../../chain/test/sized.ts";
-import { connectData } from "../../../../wallet-cli/src/library/data.ts";
+import { connectData } from "../../../../sdk/src/library/data.ts";
 import { portOf } from "../../e2e/port-of.ts";
 
 const prefix = bytesFromText("/p/");

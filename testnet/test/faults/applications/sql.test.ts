@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { Etcd3 } from "etcd3";
 import { after, before, describe, it } from "mocha";
-import { connectData } from "../../../../wallet-cli/src/library/client.ts";
+import { connectData } from "../../../../sdk/src/library/data.ts";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const wallet = fileURLToPath(new URL("../../../../wallet-cli/bin/pyralog.js", import.meta.url));

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { Etcd3 } from "etcd3";
 import { dealStatusName, storageWires } from "@pyralog/chain/modules";
-import { createRpc, queryApp } from "@pyralog/wallet-cli/client";
+import { createRpc, queryApp } from "@pyralog/sdk/client";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const done = ({ status, stdout, stderr }) => {

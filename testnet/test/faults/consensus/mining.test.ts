@@ -6,14 +6,8 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { afterEach, describe, it } from "mocha";
-import {
-  broadcastTx,
-  fetchAccount,
-  sendMessage,
-  signTx,
-  txHashOf,
-} from "@pyralog/wallet-cli/client";
-import { accountFromPhrase, loadCrypto } from "@pyralog/wallet-cli/keystore";
+import { broadcastTx, fetchAccount, sendMessage, signTx, txHashOf } from "@pyralog/sdk/client";
+import { accountFromPhrase, loadCrypto } from "@pyralog/sdk/keys";
 import { logPath } from "#processes";
 import { Fleet, TcpGate } from "@pyralog/testnet/scenarios";
 import { aHome, removeHome } from "../../e2e/a-local-network.ts";

@@ -8,7 +8,7 @@ import { after, before, describe, it } from "mocha";
 import { defined } from "@pyralog/chain/base";
 import { JsonNode } from "@pyralog/chain/types";
 import { homePaths } from "@pyralog/node/config";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { loadNetworkFile, sendOrder, type NetworkNode } from "#processes";
 import { signerAmong } from "#scenarios";
 import {

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { homePaths } from "@pyralog/node/config";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { portOf } from "../../e2e/port-of.ts";
 import { pyralogd } from "../released-home.ts";
 

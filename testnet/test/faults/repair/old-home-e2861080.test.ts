@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
-import { createRpc } from "@pyralog/wallet-cli/client";
+import { createRpc } from "@pyralog/sdk/client";
 import { removeHome, startLocalNetwork, type LocalNetwork } from "../../e2e/a-local-network.ts";
 import {
   aReleasedHome,

@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
-import { createRpc, textAt } from "@pyralog/wallet-cli/client";
+import { createRpc, textAt } from "@pyralog/sdk/client";
 import { SoloChain } from "../../../src/commands/soak/solo-chain.ts";
 import { portOf } from "../../e2e/port-of.ts";
 

@@ -9,7 +9,7 @@ import { fileURLToPath } from "node:url";
 import { after, before, describe, it } from "mocha";
 import { callRpc } from "@pyralog/node/io";
 import { CometRpc } from "@pyralog/node/validator/cometbft";
-import { createRpc, fetchStatus } from "@pyralog/wallet-cli/client";
+import { createRpc, fetchStatus } from "@pyralog/sdk/client";
 import { findCometbft, loadNetworkFile, observeNodes, type NetworkNode } from "#processes";
 import { isLong } from "../../../../chain/test/sized.ts";
 import { gone, processesOf, type LocalNetwork } from "../../e2e/a-local-network.ts";

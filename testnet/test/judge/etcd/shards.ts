@@ -4,7 +4,7 @@ import { PassThrough } from "node:stream";
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { GrpcClient } from "@pyralog/grpc";
-import { dataMethods, DataNode, shardMethods } from "@pyralog/wallet-cli/client";
+import { dataMethods, DataNode, shardMethods } from "@pyralog/sdk/data";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 import type { OurSide, Revisions } from "./side.ts";
 

@@ -3,7 +3,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { saveSettings } from "@pyralog/node/config";
 import { controlPath, sendOrder, Session } from "#processes";
-import { connectData } from "../../../../wallet-cli/src/library/data.ts";
+import { connectData } from "../../../../sdk/src/library/data.ts";
 import { aHome, removeHome } from "../../e2e/a-local-network.ts";
 import { portOf } from "../../e2e/port-of.ts";
 import { authority, serverCertificate, serverKey } from "../../e2e/tls-certificates.ts";

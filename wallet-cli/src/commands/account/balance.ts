@@ -1,5 +1,6 @@
-import { fetchBalances } from "#client";
-import { displayFromAmount, tableFromRows } from "#render";
+import { fetchBalances } from "@pyralog/sdk/client";
+import { displayFromAmount } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 
 export async function showBalance(context: Context, who: string | undefined): Promise<void> {

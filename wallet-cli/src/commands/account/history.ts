@@ -1,7 +1,8 @@
 /** `pyralog account history`: the transactions that an account signed or was paid by. */
-import { searchTxs, type FoundTx, type Rpc } from "#client";
-import { displayFromAmount, plain, tableFromRows, type Amount } from "#render";
-import { usage } from "../command-error.ts";
+import { searchTxs, type FoundTx, type Rpc } from "@pyralog/sdk/client";
+import { displayFromAmount, plain, type Amount } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { describeTx } from "../tx/describe-tx.ts";
 import { describeEthereum, inOwnTerms, isEthereum } from "../tx/ethereum-tx.ts";

@@ -1,4 +1,4 @@
-import { fetchAccount } from "#client";
+import { fetchAccount } from "@pyralog/sdk/client";
 import type { Context } from "../context.ts";
 
 export async function showAccount(context: Context, who: string | undefined): Promise<void> {

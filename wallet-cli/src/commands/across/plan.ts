@@ -1,7 +1,7 @@
 /** A cross-cluster transaction as the user wrote it, in options or in a file. */
-import { readTextFile } from "#keystore";
-import { usage } from "../command-error.ts";
-import { readStep, stepsFromText, Words, type Step } from "./steps.ts";
+import { readTextFile } from "@pyralog/sdk/files";
+import { usage } from "@pyralog/sdk/context";
+import { readStep, stepsFromText, Words, type Step } from "@pyralog/sdk/across";
 
 interface PlannedPart {
   /** The cluster's name or operator address. */

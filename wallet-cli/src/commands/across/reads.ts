@@ -4,7 +4,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
 import { openReads } from "@pyralog/chain/modules";
 import { createAddress } from "@pyralog/chain/types";
-import type { Transaction } from "./outcome.ts";
+import type { Transaction } from "@pyralog/sdk/across";
 
 export interface Reader {
   readonly crypto: Crypto;

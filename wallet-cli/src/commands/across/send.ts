@@ -1,19 +1,26 @@
 /** `pyralog data across`: previews each cluster's part, signs, sends, and waits for the outcome. */
 import { randomBytes } from "node:crypto";
-import { fetchAnswerFee, type Chain, type Coin, type FoundTx } from "#client";
-import { loadCrypto } from "#keystore";
-import { amountsFromText, bothFromAmount } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import {
+  anyFromSubmission,
+  awaitOutcome,
+  createSubmission,
+  feesOf,
+  idIn,
+  txnFromSteps,
+  type Submission,
+} from "@pyralog/sdk/across";
+import type { Chain, Coin, FoundTx } from "@pyralog/sdk/client";
+import { CommandError, usage } from "@pyralog/sdk/context";
+import { loadCrypto } from "@pyralog/sdk/keys";
+import { amountsFromText, bothFromAmount } from "@pyralog/sdk/text";
+import { partyText, refuseLostRecipient } from "@pyralog/sdk/tx";
 import type { Context, Party } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
-import { partyText } from "../tx/preview.ts";
-import { refuseLostRecipient } from "../tx/refuse-recipient.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
-import { awaitOutcome, resultOf } from "./outcome.ts";
+import { resultOf } from "./outcome.ts";
 import { planFrom, type Plan, type Typed } from "./plan.ts";
 import { readsIn, unreadableIn, type Reader } from "./reads.ts";
-import { txnFromSteps, wordsOfStep } from "./steps.ts";
-import { anyFromSubmission, createSubmission, type Submission } from "./submission.ts";
+import { wordsOfStep } from "./steps.ts";
 
 interface Payment {
   readonly to: Party;
@@ -74,15 +81,6 @@ async function paymentsOf(
   }));
   for (const { to } of payments) await refuseLostRecipient(context, { to, chain });
   return payments;
-}
-
-/** The deposit from which the clusters' agents are refunded their fees. */
-export async function feesOf({ rpc }: Context, { clusters }: Submission): Promise<readonly Coin[]> {
-  const count = BigInt(clusters.length);
-  return (await fetchAnswerFee(rpc)).map(({ denom, amount }) => ({
-    denom,
-    amount: amount * count,
-  }));
 }
 
 function wordsOfPlan(
@@ -149,12 +147,4 @@ async function conclude(
     message: "not every cluster agreed: nothing was changed anywhere, and nobody was paid",
     facts: { id },
   });
-}
-
-/** The id that the chain assigned to the transaction. */
-export function idIn({ events }: FoundTx): bigint {
-  const told = events.find(({ type }) => type === "across_submit");
-  const id = told?.attributes.find(({ key }) => key === "id")?.value;
-  if (id !== undefined) return BigInt(id);
-  throw new CommandError({ code: "TX_UNKNOWN", message: "the node does not tell its number" });
 }

@@ -3,14 +3,13 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Json } from "@pyralog/chain/types";
-import { ActorClient, ActorWorker, Layout, Store, type DeadLetter } from "#actors";
-import { plain, tableFromRows } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { ActorClient, ActorWorker, Layout, Store, type DeadLetter } from "@pyralog/sdk/actors";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { CommandError, durations, quantityFrom, timeoutMsFrom, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { accessOf, isDryRun, type DataPlace } from "../data/on-node.ts";
-import { explained } from "../data/remedies.ts";
-import { durations, quantityFrom } from "../replica/request.ts";
-import { timeoutMsFrom } from "../timeout.ts";
+import { accessOf, explained, type DataPlace } from "@pyralog/sdk/data";
+import { isDryRun } from "../data/on-node.ts";
 
 export interface ActorPlace extends DataPlace {
   readonly prefix: string | undefined;

@@ -9,11 +9,10 @@ import { ChainError, equalBytes, textFromBytes } from "@pyralog/chain/base";
 import type { RegisteredCircuit } from "@pyralog/circuits/compute-wires";
 import * as prover from "@pyralog/circuits/prover";
 import { keyIdOf } from "@pyralog/circuits/verification-key";
-import { plain } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { plain } from "@pyralog/sdk/text";
+import { CommandError, sayingStages, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { parseJson } from "../json-input.ts";
-import { sayingStages } from "../proving/progress.ts";
+import { parseJson } from "@pyralog/sdk/files";
 import { inOrder, readJson, type Values } from "./signals.ts";
 import { canonicalKey, writing, type Proof } from "./snarkjs-files.ts";
 

@@ -1,8 +1,8 @@
 /** `pyralog proof fulfil`: claims the bounty of one part, with a proof from files or made here. */
 import { fromBigEndian } from "@pyralog/chain/base";
 import * as wires from "@pyralog/circuits/compute-wires";
-import { hexFromAddress } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { hexFromAddress } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { jsonOf } from "../rollup/coins.ts";
 import { act, actorOf, type Actor } from "../tx/act.ts";

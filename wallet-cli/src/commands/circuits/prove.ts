@@ -2,7 +2,7 @@
 import { fromBigEndian } from "@pyralog/chain/base";
 import { proverSignal } from "@pyralog/circuits/compute-wires";
 import { createVerifier } from "@pyralog/circuits/verifier";
-import { CommandError, usage } from "../command-error.ts";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import * as folders from "./circuit-folder.ts";
 import { warnOfRevealed } from "./front-running.ts";

@@ -1,8 +1,8 @@
 import type { Message } from "@pyralog/chain/codec";
 import { queryWires, type RegisteredCircuit } from "@pyralog/circuits/compute-wires";
-import { ClientError, queryApp, type FoundTx } from "#client";
-import type { Result } from "#render";
-import { usage } from "../command-error.ts";
+import { ClientError, queryApp, type FoundTx } from "@pyralog/sdk/client";
+import type { Result } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { answerFromFound, lineFromFound } from "../tx/tx-answer.ts";
 

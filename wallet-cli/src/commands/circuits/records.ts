@@ -3,11 +3,9 @@ import { bytesFromField } from "@pyralog/circuits/notes";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { pairHash, saltOf, wordOf } from "@pyralog/circuits/commitments";
 import type { CircuitSignals } from "@pyralog/circuits/prover";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { RecordFile } from "../rollup/commitments/record-file.ts";
-import { listSnapshots, type Snapshot } from "../rollup/commitments/snapshots.ts";
-import { readPath } from "../rollup/commitments/tree-file.ts";
+import { listSnapshots, readPath, RecordFile, type Snapshot } from "@pyralog/sdk/commitments";
 import { sizesOf, withFixed, type Values } from "./signals.ts";
 
 export function readsRecords({ privateInputs }: CircuitSignals, given: Values): boolean {

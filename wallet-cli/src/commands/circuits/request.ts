@@ -1,10 +1,12 @@
 import * as wires from "@pyralog/circuits/compute-wires";
-import { allPages, type Chain } from "#client";
-import { amountFromText, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { allPages, type Chain } from "@pyralog/sdk/client";
+import { amountFromText } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { parseJson } from "../json-input.ts";
-import { coinOf, jsonOf } from "../rollup/coins.ts";
+import { parseJson } from "@pyralog/sdk/files";
+import { coinOf } from "@pyralog/sdk/rollup";
+import { jsonOf } from "../rollup/coins.ts";
 import { act, actorOf } from "../tx/act.ts";
 import { answerTx, ask, fetchCircuit, idFrom, idIn } from "./queries.ts";
 import { inOrder, named, namedText, numberFrom, readJson, valuesFrom } from "./signals.ts";

@@ -1,7 +1,7 @@
 /** Signal values from circom's `input.json`. Errors never show values, which may be secret. */
 import { fieldOrder } from "@pyralog/circuits/notes";
-import { usage } from "../command-error.ts";
-import { isObject, parseJson, readInputFile } from "../json-input.ts";
+import { usage } from "@pyralog/sdk/context";
+import { isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
 
 /** By the signal's name without indices; arrays are flattened. */
 export type Values = ReadonlyMap<string, readonly bigint[]>;

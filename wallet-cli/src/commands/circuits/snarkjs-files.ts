@@ -8,8 +8,8 @@ import {
   keyFromJson,
   type VerificationKey,
 } from "@pyralog/circuits/verification-key";
-import { usage } from "../command-error.ts";
-import { isObject } from "../json-input.ts";
+import { usage } from "@pyralog/sdk/context";
+import { isObject } from "@pyralog/sdk/files";
 import { numberFrom, readJson } from "./signals.ts";
 
 export interface Proof {

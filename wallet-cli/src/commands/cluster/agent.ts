@@ -1,9 +1,9 @@
 /** `pyralog cluster agent ADDRESS KEY`: sets a cluster's voting account and encryption key. */
 import { bytesFromBase64, ChainError } from "@pyralog/chain/base";
 import { membershipWires } from "@pyralog/governance/membership";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf } from "../tx/act.ts";
 
 const { setAgentWire } = membershipWires;

@@ -1,12 +1,11 @@
 /** `pyralog cluster grant | revoke | grants`: key access for cross-cluster transactions. */
 import { bytesFromText, equalBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { grantMethods, type DataNode } from "#client";
+import { grantMethods, onNode, shown, type DataNode, type DataPlace } from "@pyralog/sdk/data";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
-import { CommandError } from "../command-error.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
-import { shown } from "../data/records.ts";
+import { CommandError } from "@pyralog/sdk/context";
+import { isDryRun } from "../data/on-node.ts";
 
 interface Named extends DataPlace {
   /** An address, or the name of a key. */

@@ -1,7 +1,7 @@
 /** The one-time proof of work that a network may require of a new cluster. */
 import { identityBitsMax, identitySubject, solveWork } from "@pyralog/chain/stamps";
-import { fetchClusters, fetchIdentityWorkBits, runSearch } from "#client";
-import { usage } from "../command-error.ts";
+import { fetchClusters, fetchIdentityWorkBits, runSearch } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 
 interface Identity {

@@ -1,12 +1,11 @@
 /** `pyralog cluster in-doubt | resolve`: lists and resolves in-doubt transactions. */
 import { ChainError } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { inDoubtMethods, type DataNode } from "#client";
+import { inDoubtMethods, onNode, shown, type DataNode, type DataPlace } from "@pyralog/sdk/data";
 import { tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
-import { shown } from "../data/records.ts";
+import { isDryRun } from "../data/on-node.ts";
 
 const remedies = new Map([
   [

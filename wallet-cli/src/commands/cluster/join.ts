@@ -1,9 +1,9 @@
 /** `pyralog cluster show | join | leave`: the cluster registry. */
 import { membershipWires } from "@pyralog/governance/membership";
-import { fetchClusters } from "#client";
-import { plain } from "#render";
+import { fetchClusters } from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { findOperator, operatorAddress } from "../stake/find-operator.ts";
+import { findOperator, operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf } from "../tx/act.ts";
 import { identityWorkFor } from "./identity-work.ts";
 

@@ -5,17 +5,11 @@
  */
 import { ChainError } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import {
-  discoveryMethods,
-  fetchAdmission,
-  fetchClusters,
-  fetchStatus,
-  fetchValidators,
-  type DataNode,
-} from "#client";
-import { plain, tableFromRows, type Result } from "#render";
+import { discoveryMethods, onNode, type DataNode, type DataPlace } from "@pyralog/sdk/data";
+import { fetchAdmission, fetchClusters, fetchStatus, fetchValidators } from "@pyralog/sdk/client";
+import { plain, type Result } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
 import { consensusAddressOf } from "../stake/halt-warning.ts";
 import { clusterJson, statusOf } from "./join.ts";
 

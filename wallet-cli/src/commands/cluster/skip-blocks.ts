@@ -1,7 +1,7 @@
 /** `pyralog cluster skip-blocks`: resumes a cluster whose missed blocks have been pruned. */
-import { grantMethods } from "#client";
+import { grantMethods, onNode, type DataPlace } from "@pyralog/sdk/data";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
+import { isDryRun } from "../data/on-node.ts";
 
 const meaning =
   "What the cluster promised in transactions across clusters since its data was saved, and has " +

@@ -3,8 +3,8 @@ import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import type { Interface } from "ethers";
 import { bytesFromHex } from "@pyralog/chain/base";
-import { readTextFile } from "#keystore";
-import { usage } from "../command-error.ts";
+import { readTextFile } from "@pyralog/sdk/files";
+import { usage } from "@pyralog/sdk/context";
 
 export interface Artifact {
   readonly name: string;

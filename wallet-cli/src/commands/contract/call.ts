@@ -1,9 +1,9 @@
 /** `pyralog contract call`: a read-only contract call. */
 import { bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
 import type { Json } from "@pyralog/chain/types";
-import { callContract, fetchContract, type ContractCall } from "#client";
-import { hexFromAddress, type Result } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { callContract, fetchContract, type ContractCall } from "@pyralog/sdk/client";
+import { hexFromAddress, type Result } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context, Party } from "../context.ts";
 import { functionCalled, type Spoken } from "./function.ts";
 import { reasonOf } from "./reason.ts";

@@ -1,6 +1,6 @@
 /** Resolves a function by its name in an ABI, or by its full signature. */
 import type { FunctionFragment, Interface } from "ethers";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import { abiFromFile } from "./artifact.ts";
 
 export interface Spoken {

@@ -1,7 +1,7 @@
 /** Explains a contract failure: custom errors through the ABI, Solidity panics by their code. */
 import type { Interface } from "ethers";
 import { hexFromBytes } from "@pyralog/chain/base";
-import { plain } from "#render";
+import { plain } from "@pyralog/sdk/text";
 import { namedText } from "./values.ts";
 
 /** Solidity's `Panic(uint256)`. */

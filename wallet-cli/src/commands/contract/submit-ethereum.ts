@@ -10,14 +10,13 @@ import {
   type Coin,
   type ContractCall,
   type FoundTx,
-} from "#client";
-import { loadCrypto } from "#keystore";
-import { amountFromText, amountsFromText } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+} from "@pyralog/sdk/client";
+import { loadCrypto } from "@pyralog/sdk/keys";
+import { amountFromText, amountsFromText } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import type { Actor } from "../tx/act.ts";
-import { assertAffordable, gasFromText, withReserve } from "../tx/draft-tx.ts";
-import { previewOf } from "../tx/preview.ts";
+import { assertAffordable, gasFromText, previewOf, withReserve } from "@pyralog/sdk/tx";
 import { submitFormed } from "../tx/submit-tx.ts";
 import { reasonOf } from "./reason.ts";
 

@@ -2,12 +2,12 @@
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import type { Json } from "@pyralog/chain/types";
-import { replicaMethods } from "#client";
-import { plain, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { bytesJson, onNode, replicaMethods, shown, type DataPlace } from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "./on-node.ts";
-import { bytesJson, shown } from "./records.ts";
+import { isDryRun } from "./on-node.ts";
 
 const cellCharactersMax = 40;
 

@@ -2,7 +2,7 @@
  * Splits CSV (RFC 4180) into rows. It searches strings natively, where csv-parse, which the tests
  * compare it with, visits every byte and costs several times what storing a record does.
  */
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import { lineLengthMax } from "./file-record.ts";
 
 const misquoted =

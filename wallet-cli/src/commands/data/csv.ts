@@ -5,7 +5,7 @@
  */
 import { stringify } from "csv-stringify/sync";
 import { base64FromBytes } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import { CsvRows } from "./csv-rows.ts";
 import {
   assertStorable,
@@ -15,7 +15,7 @@ import {
   type Pair,
 } from "./file-record.ts";
 import { withFinalBreak } from "./input-file.ts";
-import { textIn } from "./records.ts";
+import { textIn } from "@pyralog/sdk/data";
 
 const columns = ["key", "value", "encoding"];
 export const csvHeader = `${columns.join(",")}\n`;

@@ -1,12 +1,18 @@
 /** `pyralog data remove`: deletes a key, or all keys with a prefix, as `etcdctl del` does. */
 import { ChainError, compareBytes, equalBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, type DataNode } from "#client";
+import {
+  dataMethods,
+  onNode,
+  rangeOf,
+  recordsText,
+  type DataNode,
+  type DataPlace,
+  type KeyRange,
+  type Keys,
+} from "@pyralog/sdk/data";
 import type { Context } from "../context.ts";
-import { rangeOf, type KeyRange, type Keys } from "./key-range.ts";
-import { onNode, type DataPlace } from "./on-node.ts";
 import { fetchBorders, isAcrossPartitions } from "./partitions.ts";
-import { recordsText } from "./progress.ts";
 
 interface Deleted {
   readonly count: bigint;

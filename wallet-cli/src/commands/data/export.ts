@@ -2,23 +2,23 @@
 import { once } from "node:events";
 import { createWriteStream, existsSync, realpathSync, renameSync, rmSync, statSync } from "node:fs";
 import { pipeline } from "node:stream/promises";
-import { ClientError } from "#client";
-import { usage } from "../command-error.ts";
+import { ClientError } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
+import {
+  createProgress,
+  onNode,
+  rangeOf,
+  readPages,
+  recordsText,
+  revisionFrom,
+  type Connection,
+  type Export,
+  type Page,
+} from "@pyralog/sdk/data";
 import type { Context } from "../context.ts";
 import { formatFrom, type Format, type Pair } from "./file-record.ts";
 import { jsonLinesFrom } from "./json-lines.ts";
-import { rangeOf } from "./key-range.ts";
-import { isDryRun, onNode, type Connection, type DataPlace } from "./on-node.ts";
-import { createProgress, recordsText } from "./progress.ts";
-import { readPages, type Page } from "./read-pages.ts";
-
-interface Export extends DataPlace {
-  /** `-` is standard output. */
-  readonly file: string;
-  readonly prefix: string;
-  readonly format: string | undefined;
-  readonly revision: string | undefined;
-}
+import { isDryRun } from "./on-node.ts";
 
 interface Tally {
   records: number;
@@ -64,12 +64,6 @@ function answerExported(
   const text = `${recordsText(records)} exported (revision ${revision})`;
   if (file === "-") output.say(text);
   else output.answer({ json: { records, leased, revision: String(revision), file, format }, text });
-}
-
-/** 0 means the current revision. */
-export function revisionFrom({ revision }: Pick<Export, "revision">): bigint {
-  if (revision === undefined || /^[1-9]\d{0,17}$/.test(revision)) return BigInt(revision ?? 0);
-  throw usage(`--revision ${revision.slice(0, 40)} is no revision; write a number such as 42`);
 }
 
 async function* textsOf(

@@ -1,5 +1,5 @@
 /** What both file formats share: the record type, its limits, and how bytes are encoded. */
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 
 export interface Pair {
   readonly key: Uint8Array;
@@ -21,6 +21,7 @@ export type Format = "jsonl" | "csv";
 
 /** etcd's request size limit, which no record can exceed. */
 const recordBytesMax = 1_572_864;
+
 /** The largest record, with every byte escaped as `\u0000`. */
 export const lineLengthMax = 6 * recordBytesMax + 1024;
 const scratch = Buffer.alloc(16 * 1024);
@@ -60,11 +61,4 @@ export function latin1FromBase64(text: string): string | undefined {
   const length = bytes.write(text, "base64");
   const isExact = bytes.toString("base64", 0, length) === text;
   return isExact ? bytes.toString("latin1", 0, length) : undefined;
-}
-
-/** `place` names the field. @throws CommandError `USAGE` */
-export function bytesFromBase64Field(text: string, place: string): Uint8Array {
-  const bytes = Buffer.from(text, "base64");
-  if (bytes.toString("base64") === text) return bytes;
-  throw usage(`${place} is not base64 with padding`);
 }

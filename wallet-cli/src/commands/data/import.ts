@@ -1,14 +1,19 @@
 /** `pyralog data import`: the whole file is checked first, so that a bad line changes nothing. */
 import type { FileHandle } from "node:fs/promises";
 import { ChainError } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { roundsOf } from "./batches.ts";
 import { formatFrom, type FileRecord, type Format } from "./file-record.ts";
 import { openInput, textOf } from "./input-file.ts";
 import { readJsonLines } from "./json-lines.ts";
-import { onNode, type Connection, type DataPlace } from "./on-node.ts";
-import { createProgress, recordsText } from "./progress.ts";
+import {
+  createProgress,
+  onNode,
+  recordsText,
+  type Connection,
+  type DataPlace,
+} from "@pyralog/sdk/data";
 import { RecordWriter, type Batch } from "./record-writer.ts";
 
 interface Source {

@@ -6,7 +6,7 @@ import { open, stat, unlink, writeFile, type FileHandle } from "node:fs/promises
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { encodingOf } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 
 /** V8 maps fresh pages for each string above 128 KiB. */
 const pieceBytes = 60 * 1024;

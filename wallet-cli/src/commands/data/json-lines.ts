@@ -1,10 +1,9 @@
 /** Records as JSON Lines: `key` and `value`, or `keyBase64` and `valueBase64` for other bytes. */
-import { bytesFromText } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
-import { fieldsOf, isObject, parseJson, type Fields } from "../json-input.ts";
+import { usage } from "@pyralog/sdk/context";
+import { bytesAt, bytesJson } from "@pyralog/sdk/data";
+import { fieldsOf, isObject, parseJson } from "@pyralog/sdk/files";
 import {
   assertStorable,
-  bytesFromBase64Field,
   latin1FromBase64,
   latin1FromText,
   lineLengthMax,
@@ -13,9 +12,9 @@ import {
   type Pair,
 } from "./file-record.ts";
 import { withFinalBreak } from "./input-file.ts";
-import { bytesJson } from "./records.ts";
 
 const names = ["key", "value", "keyBase64", "valueBase64"];
+
 /** Most lines are printable ASCII without escapes, and need no JSON parser. */
 const plainLine = /^\{"key": ?"([ !#-[\]-~]*)", ?"value": ?"([ !#-[\]-~]*)"\}$/;
 
@@ -103,21 +102,4 @@ function pairFrom(text: string, place: string): Pair {
     key: bytesAt(fields, { name: "key", place }),
     value: bytesAt(fields, { name: "value", place }),
   };
-}
-
-/** The text of the field `name`, or the bytes of `nameBase64`. */
-export function bytesAt(
-  fields: Fields,
-  at: { readonly name: string; readonly place: string },
-): Uint8Array {
-  const { name, place } = at;
-  const [field, other] = [name, `${name}Base64`].filter((each) => each in fields);
-  if (field === undefined || other !== undefined) {
-    throw usage(`${place}: write either ${name} or ${name}Base64`);
-  }
-  const text = fields[field];
-  if (typeof text !== "string") throw usage(`${place}: ${field} must be a text in quotes`);
-  if (field !== name) return bytesFromBase64Field(text, `${place}: ${field}`);
-  if (text.isWellFormed()) return bytesFromText(text);
-  throw usage(`${place}: ${field} has half of a surrogate pair; write bytes as ${name}Base64`);
 }

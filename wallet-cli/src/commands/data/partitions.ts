@@ -1,13 +1,7 @@
 /** One write cannot touch keys of several partitions, so large writes are cut at their borders. */
 import { compareBytes } from "@pyralog/chain/base";
-import {
-  bulkMethods,
-  ClientError,
-  hasStatus,
-  ownersOf,
-  shardMethods,
-  type DataNode,
-} from "#client";
+import { bulkMethods, hasStatus, ownersOf, shardMethods, type DataNode } from "@pyralog/sdk/data";
+import { ClientError } from "@pyralog/sdk/client";
 
 export function isAcrossPartitions(error: unknown): boolean {
   return error instanceof ClientError && error.message.includes("several partitions");

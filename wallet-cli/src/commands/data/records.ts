@@ -1,12 +1,20 @@
 /** `pyralog data put | get | watch`: basic access to a cluster's records. */
-import { base64FromBytes, bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, type DataNode } from "#client";
-import type { Result } from "#render";
-import { CommandError } from "../command-error.ts";
+import { CommandError } from "@pyralog/sdk/context";
+import {
+  bytesJson,
+  dataMethods,
+  onNode,
+  rangeOf,
+  shown,
+  type DataNode,
+  type DataPlace,
+  type Keys,
+} from "@pyralog/sdk/data";
+import type { Result } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { rangeOf, type Keys } from "./key-range.ts";
-import { isDryRun, onNode, type DataPlace } from "./on-node.ts";
+import { isDryRun } from "./on-node.ts";
 
 export async function putRecord(
   context: Context,
@@ -72,22 +80,4 @@ export function recordJson(record: etcd.KeyValue): Readonly<Record<string, strin
     modRevision: String(modRevision),
     version: String(version),
   };
-}
-
-/** Valid text goes in field `name`, other bytes in `nameBase64`. */
-export function bytesJson(name: string, bytes: Uint8Array): Readonly<Record<string, string>> {
-  const text = textIn(bytes);
-  return text === undefined ? { [`${name}Base64`]: base64FromBytes(bytes) } : { [name]: text };
-}
-
-export function shown(bytes: Uint8Array): string {
-  return textIn(bytes) ?? `base64:${base64FromBytes(bytes)}`;
-}
-
-export function textIn(bytes: Uint8Array): string | undefined {
-  try {
-    return textFromBytes(bytes);
-  } catch {
-    return undefined;
-  }
 }

@@ -1,8 +1,7 @@
 /** Parses the number of squarings that a user asks for, and reports progress. */
 import { setImmediate } from "node:timers/promises";
 import type { Output } from "#render";
-import { usage } from "../command-error.ts";
-import { durations, quantityFrom } from "../replica/request.ts";
+import { durations, quantityFrom, usage } from "@pyralog/sdk/context";
 import { stepSquarings, type Group } from "./group.ts";
 
 export interface AmountWords {

@@ -2,7 +2,7 @@
 import { accessSync, constants, existsSync } from "node:fs";
 import { rename, rm, writeFile } from "node:fs/promises";
 import { dirname } from "node:path";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 
 /** Call before long work. @throws CommandError `USAGE` if the path exists or cannot be written */
 export function assertFree(path: string): void {

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { bigEndian, concatBytes, equalBytes, fromBigEndian } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import { elementBytes } from "./group.ts";
 
 interface Progress {

@@ -20,7 +20,7 @@ import {
   equalBytes,
   fromBigEndian,
 } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { isDryRun } from "../data/on-node.ts";
 import { squaringsFrom, squaringsMax, withProgress, type AmountWords } from "./amount.ts";

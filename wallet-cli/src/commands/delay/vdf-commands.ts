@@ -1,10 +1,10 @@
 import { createHash } from "node:crypto";
 import { bigEndian } from "@pyralog/chain/base";
-import { plain } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { plain } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { isDryRun } from "../data/on-node.ts";
-import { isObject, parseJson, readInputFile } from "../json-input.ts";
+import { isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
 import { squaringsFrom, squaringsMax, withProgress, type AmountWords } from "./amount.ts";
 import { createGroup, elementBytes } from "./group.ts";
 import { assertFree, writeWhole } from "./new-file.ts";

@@ -11,10 +11,10 @@ import {
   type Certificate,
 } from "@pyralog/chain/finality";
 import { JsonNode } from "@pyralog/chain/types";
-import { ClientError, queryApp, type Rpc } from "#client";
+import { ClientError, queryApp, type Rpc } from "@pyralog/sdk/client";
 import type { Output } from "#render";
-import { CommandError } from "../command-error.ts";
-import { parseJson, readInputFile } from "../json-input.ts";
+import { CommandError } from "@pyralog/sdk/context";
+import { parseJson, readInputFile } from "@pyralog/sdk/files";
 
 const pollMs = 500;
 /** The most checkpoints between a trusted certificate and the requested one. */

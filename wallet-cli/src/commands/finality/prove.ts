@@ -12,9 +12,9 @@ import {
   type Finality,
 } from "@pyralog/chain/finality";
 import { hexToJson } from "@pyralog/chain/types";
-import { createRpc, fetchStatus, queryApp } from "#client";
-import { plain, type Result } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { createRpc, fetchStatus, queryApp } from "@pyralog/sdk/client";
+import { plain, type Result } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { isDryRun } from "../data/on-node.ts";
 import { awaitCertificate, followSigners, readCertificate } from "./certificates.ts";

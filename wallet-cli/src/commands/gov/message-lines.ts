@@ -1,7 +1,7 @@
 import type { Any } from "@pyralog/chain/codec";
-import type { Chain, Coin } from "#client";
-import { displayFromAmount, plain } from "#render";
-import { jsonFromAny, knownType, wordsOf } from "#words";
+import type { Chain, Coin } from "@pyralog/sdk/client";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
+import { jsonFromAny, knownType, wordsOf } from "@pyralog/sdk/words";
 
 /** Describes each message as a sentence, then all its fields, since a sentence omits some. */
 export function messageLines(messages: readonly Any[], chain: Chain): readonly string[] {

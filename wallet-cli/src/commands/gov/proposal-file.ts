@@ -2,11 +2,11 @@
 import type { Any } from "@pyralog/chain/codec";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { moduleAddress } from "@pyralog/chain/execution";
-import type { Chain, Coin } from "#client";
-import { amountsFromText, RenderError } from "#render";
-import { anyFromJson, knownMessage, knownType } from "#words";
-import { usage } from "../command-error.ts";
-import { fieldsOf, isObject, parseJson, readInputFile } from "../json-input.ts";
+import type { Chain, Coin } from "@pyralog/sdk/client";
+import { amountsFromText, RenderError } from "@pyralog/sdk/text";
+import { anyFromJson, knownMessage, knownType } from "@pyralog/sdk/words";
+import { usage } from "@pyralog/sdk/context";
+import { fieldsOf, isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
 
 export interface ProposalFile {
   readonly title: string;

@@ -1,8 +1,8 @@
 /** `pyralog gov propose FILE`: a proposal written as JSON, with the messages that it carries. */
 import { govWires } from "@pyralog/governance/gov";
-import { ClientError, fetchVotingRules, type Coin, type FoundTx } from "#client";
-import { amountsFromText, bothFromAmount, paragraphs } from "#render";
-import { wordsOf } from "#words";
+import { ClientError, fetchVotingRules, type Coin, type FoundTx } from "@pyralog/sdk/client";
+import { amountsFromText, bothFromAmount, paragraphs } from "@pyralog/sdk/text";
+import { wordsOf } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { reasonFrom } from "../reason.ts";
 import { act, actorOf } from "../tx/act.ts";

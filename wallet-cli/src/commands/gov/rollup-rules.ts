@@ -2,8 +2,9 @@
 import * as keyWires from "@pyralog/circuits/key-wires";
 import * as rollupWires from "@pyralog/circuits/rollup-wires";
 import type { Json } from "@pyralog/chain/types";
-import { ClientError, queryApp, type Chain, type Rpc } from "#client";
-import { displayFromAmount, tableFromRows } from "#render";
+import { ClientError, queryApp, type Chain, type Rpc } from "@pyralog/sdk/client";
+import { displayFromAmount } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 
 interface Rules {
   readonly json: Readonly<Record<string, Json>>;

@@ -1,6 +1,6 @@
 /** `pyralog gov list | show | tally | params`: proposals and their tallies. */
 import type { Json } from "@pyralog/chain/types";
-import { jsonFromAny, knownType } from "#words";
+import { jsonFromAny, knownType } from "@pyralog/sdk/words";
 import { govWires } from "@pyralog/governance/gov";
 import {
   fetchProposal,
@@ -9,8 +9,9 @@ import {
   fetchValidators,
   fetchVotingRules,
   type Chain,
-} from "#client";
-import { displayFromAmount, paragraphs, plain, tableFromRows } from "#render";
+} from "@pyralog/sdk/client";
+import { displayFromAmount, paragraphs, plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import { bondStatus } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
 import { messageLines } from "./message-lines.ts";

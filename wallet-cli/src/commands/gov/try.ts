@@ -1,8 +1,8 @@
 /** `pyralog gov try ID|FILE`: what a proposal would change, before anybody votes. */
 import { hexFromBytes, textFromBytes } from "@pyralog/chain/base";
-import { tryProposal, type Chain, type Tried } from "#client";
-import { displayFromAmount, plain } from "#render";
-import { fieldsText } from "#words";
+import { tryProposal, type Chain, type Tried } from "@pyralog/sdk/client";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
+import { fieldsText } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { readProposal } from "./proposal-file.ts";
 

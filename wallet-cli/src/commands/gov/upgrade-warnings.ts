@@ -2,8 +2,8 @@ import { ChainError } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import type { UpgradeStatus } from "@pyralog/chain/execution";
 import { upgradeWires } from "@pyralog/chain/modules";
-import { fetchUpgradeStatus, type Rpc } from "#client";
-import { plain } from "#render";
+import { fetchUpgradeStatus, type Rpc } from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 
 interface Plan {
   readonly name: string;

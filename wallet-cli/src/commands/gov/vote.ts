@@ -1,8 +1,8 @@
 import { govWires } from "@pyralog/governance/gov";
-import { ClientError, fetchProposal } from "#client";
-import { amountsFromText } from "#render";
-import { optionNames, withoutPoint, withPoint } from "#words";
-import { usage } from "../command-error.ts";
+import { ClientError, fetchProposal } from "@pyralog/sdk/client";
+import { amountsFromText } from "@pyralog/sdk/text";
+import { optionNames, withoutPoint, withPoint } from "@pyralog/sdk/words";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
 import { upgradeWarnings } from "./upgrade-warnings.ts";

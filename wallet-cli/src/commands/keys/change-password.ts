@@ -1,6 +1,6 @@
 import type { Context } from "../context.ts";
 import { askTwice } from "../new-password.ts";
-import { newPasswordFromFile } from "../password-file.ts";
+import { newPasswordFromFile } from "@pyralog/sdk/files";
 
 /** Re-encrypts a key. The old password comes from `--password-file`, if given. */
 export async function changePassword(

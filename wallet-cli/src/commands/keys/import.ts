@@ -2,14 +2,12 @@ import { ChainError } from "@pyralog/chain/base";
 import {
   accountFromPhrase,
   accountFromSecretKey,
-  assertKeyFile,
-  decryptKey,
   loadCrypto,
-  readTextFile,
   secretKeyFromHex,
-  type SecretPart,
-} from "#keystore";
-import { CommandError, usage } from "../command-error.ts";
+} from "@pyralog/sdk/keys";
+import { assertKeyFile } from "#keystore";
+import { decryptKey, readTextFile, type SecretPart } from "@pyralog/sdk/files";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { newPassword } from "../new-password.ts";
 import { passwordsFromFile } from "../password-file.ts";

@@ -1,5 +1,5 @@
-import { accountFromPhrase, createPhrase, loadCrypto, type WordCount } from "#keystore";
-import { usage } from "../command-error.ts";
+import { accountFromPhrase, createPhrase, loadCrypto, type WordCount } from "@pyralog/sdk/keys";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { newPassword } from "../new-password.ts";
 

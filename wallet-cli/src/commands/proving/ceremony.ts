@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import type { Ceremony, CeremonyStatus } from "@pyralog/circuits/ceremony";
 import { keyIdOf } from "@pyralog/circuits/verification-key";
-import { plain, type Result } from "#render";
+import { plain, type Result } from "@pyralog/sdk/text";
 import { canonicalKey } from "../circuits/snarkjs-files.ts";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { withProgress } from "./progress.ts";
 

@@ -1,8 +1,5 @@
-import { usage } from "../command-error.ts";
+import { sayingStages, usage, type See } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import type { ProvingStep } from "../shield/prover.ts";
-
-type See = (step: ProvingStep) => void;
 
 const silenceMaxMs = 20_000;
 
@@ -21,15 +18,4 @@ export async function withProgress<Value>(
   } finally {
     clearInterval(timer);
   }
-}
-
-/** Prints each stage once, and long stages at every 10%. */
-export function sayingStages({ output }: Context): See {
-  let said = "";
-  return ({ stage, done }) => {
-    const tenths = Math.floor(done * 10);
-    const line = tenths === 0 ? `${stage} …` : `${stage}: ${tenths * 10} %`;
-    if (line !== said) output.say(line);
-    said = line;
-  };
 }

@@ -1,12 +1,18 @@
 /** `pyralog replica apply FILE`: makes an owner's clusters share what the file says. */
 import { bytesFromText, ChainError } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { discoveryMethods, replicaMethods, type DataNode } from "#client";
-import { plain, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import {
+  discoveryMethods,
+  onNode,
+  replicaMethods,
+  shown,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
-import { shown } from "../data/records.ts";
 import { localEndpoints } from "../local-network.ts";
 import { modes, types, wordFor } from "./request.ts";
 import { loadTopology, type Step } from "./topology.ts";

@@ -1,10 +1,16 @@
 /** `pyralog replica add | remove | promote`, each sent to the operator's own cluster. */
 import type { etcd } from "@pyralog/chain/codec";
-import { discoveryMethods, replicaMethods, type DataNode } from "#client";
-import { plain } from "#render";
-import { usage } from "../command-error.ts";
+import {
+  discoveryMethods,
+  onNode,
+  replicaMethods,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
+import { isDryRun } from "../data/on-node.ts";
 import { addRequestFrom, prefixFrom, type ReplicaWords } from "./request.ts";
 import { replicaJson, replicaText } from "./show.ts";
 

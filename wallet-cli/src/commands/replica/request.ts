@@ -1,7 +1,7 @@
 /** Builds a request to add a replica from command-line options or a topology file. */
 import { bytesFromText } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { usage } from "../command-error.ts";
+import { durations, quantityFrom, usage } from "@pyralog/sdk/context";
 
 export const modes: ReadonlyMap<string, number> = new Map([
   ["active-passive", etcd.replicaMode.activePassive],
@@ -34,10 +34,6 @@ const sizes = {
     ...["KiB", "MiB", "GiB", "TiB"].map((unit, index) => [unit, 1024 ** (index + 1)] as const),
   ]),
   example: "a size such as 500MB or 2GiB",
-};
-export const durations = {
-  units: new Map(Object.entries({ ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 })),
-  example: "a duration such as 500ms, 30s, 5m, 12h or 7d",
 };
 
 /** The request has no peers yet. @throws CommandError `USAGE` */
@@ -75,16 +71,4 @@ function chosen(
   const value = among.get(word);
   if (value !== undefined) return value;
   throw usage(`"${word.slice(0, 40)}" is no ${name}; write one of ${[...among.keys()].join(", ")}`);
-}
-
-/** Returns zero, which leaves the limit unchanged, if no text is given. */
-export function quantityFrom(
-  text: string | undefined,
-  kind: { readonly units: ReadonlyMap<string, number>; readonly example: string },
-): number {
-  if (text === undefined) return 0;
-  const [, number = "0", unit = ""] = /^(\d{1,15}(?:\.\d{1,6})?) ?([a-zA-Z]*)$/.exec(text) ?? [];
-  const quantity = Math.round(Number(number) * (kind.units.get(unit) ?? 0));
-  if (quantity > 0 && Number.isSafeInteger(quantity)) return quantity;
-  throw usage(`"${text.slice(0, 40)}" is not ${kind.example}`);
 }

@@ -1,11 +1,10 @@
 import { bytesFromText } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { replicaMethods } from "#client";
-import { plain, tableFromRows, type Result } from "#render";
-import { usage } from "../command-error.ts";
+import { bytesJson, onNode, replicaMethods, shown, type DataPlace } from "@pyralog/sdk/data";
+import { plain, type Result } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
-import { bytesJson, shown } from "../data/records.ts";
 import { modes, types, wordFor } from "./request.ts";
 
 const none = "No prefix is replicated; `pyralog replica add` shares one with other clusters.";

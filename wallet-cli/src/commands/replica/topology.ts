@@ -1,9 +1,9 @@
 /** The file of `pyralog replica apply`: an owner's clusters, and the prefixes that they share. */
 import { dirname, resolve } from "node:path";
 import { etcd } from "@pyralog/chain/codec";
-import { CommandError, usage } from "../command-error.ts";
-import type { DataPlace } from "../data/on-node.ts";
-import { fieldsOf, isObject, parseJson, readInputFile, type Fields } from "../json-input.ts";
+import { CommandError, usage } from "@pyralog/sdk/context";
+import type { DataPlace } from "@pyralog/sdk/data";
+import { fieldsOf, isObject, parseJson, readInputFile, type Fields } from "@pyralog/sdk/files";
 import { addRequestFrom } from "./request.ts";
 
 export interface Topology {

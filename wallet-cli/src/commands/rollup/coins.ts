@@ -1,15 +1,8 @@
 /** A rollup holds only the chain's native coin. */
-import type { Chain, Coin } from "#client";
-import { amountFromText, bothFromAmount, displayFromAmount } from "#render";
-import { usage } from "../command-error.ts";
-
-export function coinOf(amount: bigint, { denominations }: Chain): Coin {
-  return { denom: denominations[0]?.base ?? "apyr", amount };
-}
-
-export function textOf(amount: bigint, chain: Chain): string {
-  return bothFromAmount(coinOf(amount, chain), chain.denominations);
-}
+import type { Chain } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
+import { amountIn, coinOf } from "@pyralog/sdk/rollup";
+import { displayFromAmount } from "@pyralog/sdk/text";
 
 export function jsonOf(
   amount: bigint,
@@ -18,14 +11,6 @@ export function jsonOf(
   const coin = coinOf(amount, chain);
   const display = displayFromAmount(coin, chain.denominations);
   return { denom: coin.denom, amount: String(amount), display };
-}
-
-/** @throws CommandError `USAGE` for another coin */
-export function amountIn(text: string, chain: Chain): bigint {
-  const { denom, amount } = amountFromText(text, chain.denominations);
-  const own = coinOf(amount, chain).denom;
-  if (denom === own) return amount;
-  throw usage(`the rollup holds only ${own}`);
 }
 
 export function positiveAmountIn(text: string, chain: Chain): bigint {

@@ -1,19 +1,9 @@
 /** `pyralog rollup exit [WHO]`: takes everything out by the due steps, with no sequencer. */
+import { CommandError } from "@pyralog/sdk/context";
+import { exitAll, textOf, Waiting } from "@pyralog/sdk/rollup";
 import type { Context } from "../context.ts";
-import { CommandError } from "../command-error.ts";
-import { jsonOf, textOf } from "./coins.ts";
-import { Exit, type TakenStep } from "./exit-run.ts";
-import { FollowedRollup } from "./followed-rollup.ts";
-import { rollupPerson, type RollupPerson } from "./person.ts";
-import { Waiting } from "./waiting.ts";
-
-export interface ExitResult {
-  /** `final`: nothing is left to do. `waiting`: run it again later. */
-  readonly status: "final" | "waiting" | "dry-run";
-  /** Balances and refunded deposits that left during this run, with the fees that they paid. */
-  readonly paid: bigint;
-  readonly steps: readonly TakenStep[];
-}
+import { jsonOf } from "./coins.ts";
+import { rollupPerson } from "./person.ts";
 
 export async function exitRollup(context: Context, who?: string): Promise<void> {
   const person = await rollupPerson(context);
@@ -48,25 +38,4 @@ export async function exitRollup(context: Context, who?: string): Promise<void> 
   if (status !== "waiting" || !new Waiting(context).isWanted) return;
   const message = `the time is over, and the exit goes on; run \`${again}\` again later`;
   throw new CommandError({ code: "NOT_FINAL", message });
-}
-
-/** From the rollup of `--rollup`, or else from all, the oldest first. */
-export async function exitAll(
-  context: Context,
-  person: RollupPerson & { readonly owner?: Uint8Array },
-): Promise<ExitResult> {
-  const { owner = person.key.address } = person;
-  const newest = person.rollup;
-  let result: ExitResult = { status: "final", paid: 0n, steps: [] };
-  for (let id = context.options.rollup === undefined ? 1n : newest.id; id <= newest.id; id++) {
-    const rollup = id === newest.id ? newest : await FollowedRollup.open(context, { id });
-    const exit = new Exit(context, { person: { ...person, rollup }, owner });
-    const status = await exit.run();
-    result = {
-      status: status === "final" ? result.status : status,
-      paid: result.paid + exit.paid,
-      steps: [...result.steps, ...exit.steps],
-    };
-  }
-  return result;
 }

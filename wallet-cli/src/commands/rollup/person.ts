@@ -1,22 +1,6 @@
 /** The user of a rollup. The key that signs operations derives from the account's secret key. */
-import {
-  keysFromSecret,
-  starkKeysFromSecret,
-  type RollupKeys,
-  type StarkKeys,
-} from "@pyralog/circuits/accounts";
-import type { Chain } from "#client";
-import type { StoredKey } from "#keystore";
+import { FollowedRollup, type RollupPerson } from "@pyralog/sdk/rollup";
 import type { Context } from "../context.ts";
-import { FollowedRollup } from "./followed-rollup.ts";
-
-export interface RollupPerson {
-  readonly chain: Chain;
-  readonly key: StoredKey;
-  readonly secretKey: Uint8Array;
-  /** The newest rollup, or that of `--rollup`. */
-  readonly rollup: FollowedRollup;
-}
 
 /** Asks for the password, once for the whole command. */
 export async function rollupPerson(context: Context): Promise<RollupPerson> {
@@ -26,9 +10,4 @@ export async function rollupPerson(context: Context): Promise<RollupPerson> {
   const rollup = await FollowedRollup.open(context);
   const { secretKey } = await context.unlock(key.name);
   return { chain, key, secretKey, rollup };
-}
-
-/** Each proof system has its own kind of signature. */
-export function signingKeysOf({ secretKey, rollup }: RollupPerson): RollupKeys | StarkKeys {
-  return (rollup.view.tree.system === "stark" ? starkKeysFromSecret : keysFromSecret)(secretKey);
 }

@@ -1,9 +1,16 @@
 /** `pyralog rollup balance | rebuild`: from chain data alone, and without a password. */
 import { hexFromBytes } from "@pyralog/chain/base";
 import type { Context } from "../context.ts";
-import { jsonOf, textOf } from "./coins.ts";
-import { FollowedRollup } from "./followed-rollup.ts";
-import { holdingsOf, holdingsText, olderHoldings, olderJson, olderText } from "./holdings.ts";
+import { jsonOf } from "./coins.ts";
+import {
+  FollowedRollup,
+  holdingsOf,
+  holdingsText,
+  olderHoldings,
+  olderText,
+  textOf,
+} from "@pyralog/sdk/rollup";
+import { olderJson } from "./holdings.ts";
 
 export async function showRollupBalance(context: Context, who?: string): Promise<void> {
   const chain = await context.chain();

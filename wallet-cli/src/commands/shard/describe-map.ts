@@ -1,7 +1,7 @@
 /** The shard map and its moves, as text and as JSON. */
 import { emptyBytes, equalBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { shown } from "../data/records.ts";
+import { shown } from "@pyralog/sdk/data";
 
 /** `end` is exclusive, and null for no bound. */
 type RangeJson = {

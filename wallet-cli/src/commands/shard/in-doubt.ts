@@ -1,7 +1,7 @@
 /** The parts of transactions across shards that `shard list` reports. */
 import type { etcd } from "@pyralog/chain/codec";
-import { plain } from "#render";
-import { shown } from "../data/records.ts";
+import { plain } from "@pyralog/sdk/text";
+import { shown } from "@pyralog/sdk/data";
 
 type PartInDoubt = {
   readonly shard: string;

@@ -1,11 +1,12 @@
 /** `shard move`, `cancel`, `balance` and `remove --drain`. The root plans and makes the moves. */
 import { bytesFromText, emptyBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { shardMethods, type DataNode } from "#client";
-import { plain, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { accessOf, shardMethods, type DataNode, type DataPlace } from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { accessOf, isDryRun, type DataPlace } from "../data/on-node.ts";
+import { isDryRun } from "../data/on-node.ts";
 import { prefixFrom } from "../replica/request.ts";
 import { describeMove, moveJson, nameIn, rangeText } from "./describe-map.ts";
 import { administer, answer, blank, blankIn, type Named } from "./requests.ts";

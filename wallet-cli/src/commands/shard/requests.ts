@@ -1,9 +1,8 @@
 /** What the commands of `pyralog shard` share. Any shard passes their requests to the root. */
 import { etcd } from "@pyralog/chain/codec";
-import { plain } from "#render";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
-import { rootRole } from "../data/remedies.ts";
+import { onNode, rootRole, type DataPlace } from "@pyralog/sdk/data";
 import { shardsJson } from "./describe-map.ts";
 
 export type Named = DataPlace & { readonly shard: string };

@@ -1,10 +1,19 @@
 /** The commands of `pyralog shard`. Any shard passes them to the root. */
 import type { etcd } from "@pyralog/chain/codec";
-import { ClientError, enrolShard, shardMethods, type DataNode } from "#client";
-import { plain, tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { ClientError } from "@pyralog/sdk/client";
+import {
+  accessOf,
+  enrolShard,
+  onNode,
+  shardMethods,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { accessOf, isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
+import { isDryRun } from "../data/on-node.ts";
 import { localEndpoints } from "../local-network.ts";
 import { describeMove, moveJson, nameIn, rangeText, shardsJson } from "./describe-map.ts";
 import { partsInDoubt, textFromPart } from "./in-doubt.ts";

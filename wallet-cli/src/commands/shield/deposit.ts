@@ -1,16 +1,11 @@
 /** `pyralog shield deposit AMOUNT`: coins of a public account become a note of the same key. */
-import type { Any } from "@pyralog/chain/codec";
-import { addressOf, publicInputsOf, shieldedWires } from "@pyralog/circuits/notes";
-import { bothFromAmount } from "#render";
+import { proveDeposit } from "@pyralog/sdk/shield";
+import { bothFromAmount } from "@pyralog/sdk/text";
+import { assertHolds } from "@pyralog/sdk/tx";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
-import { assertHolds } from "../tx/draft-tx.ts";
-import { buildSplit } from "./build-split.ts";
-import { shieldedPerson, type ShieldedPerson } from "./person.ts";
-import { proveSplit } from "./prove.ts";
+import { shieldedPerson } from "./person.ts";
 import { shieldedCoin } from "./send.ts";
-import { outputToWire, shownOf } from "./send-private.ts";
-import { syncScan } from "./sync.ts";
 
 export async function depositShielded(context: Context, text: string): Promise<void> {
   const actor = await actorOf(context);
@@ -30,46 +25,4 @@ export async function depositShielded(context: Context, text: string): Promise<v
     doing: [`pays ${bothFromAmount(coin, chain.denominations)} into the shielded pool`],
     shown: "your address, the amount (not what becomes of it)",
   });
-}
-
-/** Returns the deposit's message, for the depositor to sign. */
-export async function proveDeposit(
-  context: Context,
-  deposit: {
-    readonly person: ShieldedPerson;
-    readonly depositor: Uint8Array;
-    readonly amount: bigint;
-  },
-): Promise<Any> {
-  const { person, depositor, amount } = deposit;
-  const { chain } = person;
-  const { scan, pool } = await syncScan(context, person.reader);
-  const to = addressOf(person.keys, person.cipher);
-  const { split, outputs } = buildSplit(
-    {
-      chainId: chain.chainId,
-      sender: depositor,
-      receiver: new Uint8Array(0),
-      spent: [],
-      made: [
-        { to, amount, memo: "" },
-        { to, amount: 0n, memo: "" },
-      ],
-      enters: amount,
-      leaves: 0n,
-      fee: 0n,
-    },
-    { ...person, scan },
-  );
-  context.output.say("The proof comes first, and then what the deposit costs.");
-  const proof = await proveSplit(context, { split, pool });
-  const { depositWire } = shieldedWires;
-  const value = depositWire.encode({
-    depositor: context.spelled(depositor, chain.prefix).address,
-    amount: amount.toString(),
-    ...shownOf(publicInputsOf(split)),
-    outputs: outputs.map(outputToWire),
-    proof,
-  });
-  return { typeUrl: `/${depositWire.name}`, value };
 }

@@ -9,13 +9,13 @@ import {
   type Output,
   type SentNote,
 } from "@pyralog/circuits/notes";
-import { fetchTransfers, type Chain } from "#client";
-import { loadNoteCipher } from "#keystore";
-import { bothFromAmount, paragraphs, plain, type Result } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { fetchTransfers, type Chain } from "@pyralog/sdk/client";
+import { loadNoteCipher } from "@pyralog/sdk/keys";
+import { bothFromAmount, paragraphs, plain, type Result } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { shieldedPerson } from "./person.ts";
-import { syncScan } from "./sync.ts";
+import { syncScan } from "@pyralog/sdk/shield";
 
 /** Transfers are fetched by the page, so that the node does not learn which one matters. */
 const pageTransfers = 100;

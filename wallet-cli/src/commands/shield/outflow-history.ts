@@ -1,7 +1,8 @@
 import type { Json } from "@pyralog/chain/types";
-import type { Chain } from "#client";
-import { displayFromAmount, plain, tableFromRows } from "#render";
-import type { Outflow } from "./scan.ts";
+import type { Chain } from "@pyralog/sdk/client";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import type { Outflow } from "@pyralog/sdk/shield";
 
 interface History {
   readonly json: { readonly withdrawals: Json; readonly unexplained: Json };

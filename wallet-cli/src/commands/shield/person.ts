@@ -1,23 +1,10 @@
 /** The owner of the notes that a command uses: a key in the home, or a viewing key in a file. */
-import {
-  keysFromSecret,
-  viewingKeyFromText,
-  type NoteCipher,
-  type ShieldedKeys,
-} from "@pyralog/circuits/notes";
-import { loadNoteCipher, readTextFile } from "#keystore";
-import type { Chain } from "#client";
-import { usage } from "../command-error.ts";
+import { keysFromSecret, viewingKeyFromText } from "@pyralog/circuits/notes";
+import { usage } from "@pyralog/sdk/context";
+import { readTextFile } from "@pyralog/sdk/files";
+import { loadNoteCipher } from "@pyralog/sdk/keys";
+import type { Reader, ShieldedPerson } from "@pyralog/sdk/shield";
 import type { Context } from "../context.ts";
-import type { Reader } from "./scan.ts";
-
-export interface ShieldedPerson {
-  readonly chain: Chain;
-  readonly name: string;
-  readonly keys: ShieldedKeys;
-  readonly cipher: NoteCipher;
-  readonly reader: Reader;
-}
 
 /** For spending. Prompts for the password, since shielded keys derive from the secret key. */
 export async function shieldedPerson(context: Context): Promise<ShieldedPerson> {

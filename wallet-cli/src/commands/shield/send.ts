@@ -3,20 +3,17 @@ import {
   addressOf,
   isShieldedAddressLike,
   keysFromSecret,
-  memoBytesMax,
   textFromAddress,
   type ShieldedAddress,
 } from "@pyralog/circuits/notes";
-import { bytesFromText } from "@pyralog/chain/base";
-import type { Coin } from "#client";
-import { amountFromText, bothFromAmount, isAddressLike } from "#render";
-import { usage } from "../command-error.ts";
+import type { Coin } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
+import { memoOf, type ShieldedPerson } from "@pyralog/sdk/shield";
+import { amountFromText, bothFromAmount, isAddressLike } from "@pyralog/sdk/text";
+import { partyText, refuseLostRecipient } from "@pyralog/sdk/tx";
 import type { Context } from "../context.ts";
-import { refuseSecrets } from "../refuse-secrets.ts";
-import { partyText } from "../tx/preview.ts";
-import { refuseLostRecipient } from "../tx/refuse-recipient.ts";
 import { pay } from "./pay.ts";
-import { shieldedPerson, type ShieldedPerson } from "./person.ts";
+import { shieldedPerson } from "./person.ts";
 
 export async function sendShielded(
   context: Context,
@@ -77,14 +74,6 @@ export function shieldedCoin(text: string, { chain }: Pick<ShieldedPerson, "chai
   if (coin.denom !== own) throw usage(`the shielded pool holds ${own} alone`);
   if (coin.amount > 0n) return coin;
   throw usage("an amount of nothing cannot be paid; write one such as 1.5pyr");
-}
-
-export async function memoOf(context: Context): Promise<string> {
-  const { memo = "" } = context.options;
-  await refuseSecrets(context, { texts: [memo], place: "memo" });
-  const { length } = bytesFromText(memo);
-  if (length <= memoBytesMax) return memo;
-  throw usage(`a memo has at most ${memoBytesMax} bytes; this one has ${length}`);
 }
 
 /** Accepts a shielded address, or the name of a local key, whose password is then needed. */

@@ -1,10 +1,10 @@
 import { addressOf, textFromAddress, textFromViewingKey } from "@pyralog/circuits/notes";
-import { displayFromAmount, plain, tableFromRows } from "#render";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { outflowHistory } from "./outflow-history.ts";
 import { shieldedPerson, shieldedReader } from "./person.ts";
-import { balanceOf, unspentIn } from "./scan.ts";
-import { syncScan } from "./sync.ts";
+import { balanceOf, syncScan, unspentIn } from "@pyralog/sdk/shield";
 import { explainOutflows } from "./withdrawals.ts";
 
 const textMax = 24;

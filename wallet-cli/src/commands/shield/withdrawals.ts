@@ -5,10 +5,15 @@
 import { fromBigEndian } from "@pyralog/chain/base";
 import { authInfoWire, txBodyWire, txRawWire } from "@pyralog/chain/codec";
 import { shieldedWires } from "@pyralog/circuits/notes";
-import { ClientError, searchTransfers, transferPageSize } from "#client";
+import { ClientError, searchTransfers, transferPageSize } from "@pyralog/sdk/client";
 import type { Context } from "../context.ts";
-import { ScanFile } from "./scan-file.ts";
-import type { Outflow, PublicSide, Reader, Scan } from "./scan.ts";
+import {
+  ScanFile,
+  type Outflow,
+  type PublicSide,
+  type Reader,
+  type Scan,
+} from "@pyralog/sdk/shield";
 
 const { transferWire } = shieldedWires;
 

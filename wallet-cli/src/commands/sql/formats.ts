@@ -1,6 +1,6 @@
 /** A query's result as text. Numbers keep every digit that the node sent. */
 import type { Json } from "@pyralog/chain/types";
-import { plain } from "#render";
+import { plain } from "@pyralog/sdk/text";
 import { asSpreadsheetText } from "../data/csv.ts";
 
 interface Result {

@@ -1,11 +1,10 @@
 /** `pyralog sql`: one query, printed as a table, JSON or CSV. */
 import type { etcd } from "@pyralog/chain/codec";
 import type { Json } from "@pyralog/chain/types";
-import { querySql } from "#client";
-import { plain } from "#render";
-import { usage } from "../command-error.ts";
+import { onNode, querySql, type DataPlace } from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
 import { csvFromResult, tableFromResult } from "./formats.ts";
 
 export interface SqlWords extends DataPlace {

@@ -1,9 +1,9 @@
 /** Finds a validator by name, operator address in either form, or local key name. */
 import type { StakingValidatorMessage } from "@pyralog/chain/codec";
-import { fetchValidators, type Chain } from "#client";
-import { plain } from "#render";
+import { fetchValidators, type Chain } from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { findOperator } from "./find-operator.ts";
+import { findOperator } from "@pyralog/sdk/tx";
 
 const nameMax = 16;
 

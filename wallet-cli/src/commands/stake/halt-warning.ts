@@ -13,10 +13,10 @@ import {
   fetchValidators,
   fetchVotingPowers,
   type Chain,
-} from "#client";
-import { plain } from "#render";
+} from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "./find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { haltingPower, type Candidate } from "./silent-power.ts";
 
 export type StakeChange = { readonly operator: string } & (

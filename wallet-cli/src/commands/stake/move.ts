@@ -1,8 +1,7 @@
-import type { Coin } from "#client";
-import { amountFromText } from "#render";
+import { fetchUnbondings, type Coin } from "@pyralog/sdk/client";
+import { amountFromText } from "@pyralog/sdk/text";
 import { stakingWires } from "@pyralog/governance/staking";
-import { fetchUnbondings } from "#client";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { act, actorOf, type Actor } from "../tx/act.ts";
 import { findValidator } from "./find-validator.ts";

@@ -1,11 +1,12 @@
-import { fetchCommission, fetchDelegations, fetchRewards, type Chain } from "#client";
-import { displayFromAmount, tableFromRows } from "#render";
+import { fetchCommission, fetchDelegations, fetchRewards, type Chain } from "@pyralog/sdk/client";
+import { displayFromAmount } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import { distributionWires } from "@pyralog/governance/distribution";
 import type { Any } from "@pyralog/chain/codec";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
-import { operatorAddress } from "./find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { findValidator, validatorNames } from "./find-validator.ts";
 
 export function tokenOf({ denominations }: Chain): string {

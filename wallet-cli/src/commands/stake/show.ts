@@ -1,8 +1,14 @@
 /** `pyralog stake validators | positions`: lists validators and an account's delegations. */
 import { bondStatus, type StakingValidatorMessage } from "@pyralog/chain/codec";
-import { fetchDelegations, fetchUnbondings, fetchValidators, type Position } from "#client";
-import { displayFromAmount, plain, tableFromRows } from "#render";
-import { withPoint } from "#words";
+import {
+  fetchDelegations,
+  fetchUnbondings,
+  fetchValidators,
+  type Position,
+} from "@pyralog/sdk/client";
+import { displayFromAmount, plain } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
+import { withPoint } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { shortName, validatorNames } from "./find-validator.ts";
 import { tokenOf } from "./rewards.ts";

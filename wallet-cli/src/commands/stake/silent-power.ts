@@ -2,7 +2,7 @@
  * A block needs votes of more than two thirds of the power. If validators that do not sign get a
  * third, the chain halts, and cannot jail them either. This file predicts that from a stake change.
  */
-import type { PowerRules } from "#client";
+import type { PowerRules } from "@pyralog/sdk/client";
 
 export interface Candidate {
   readonly operator: string;

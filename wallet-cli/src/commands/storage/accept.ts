@@ -7,12 +7,12 @@ import {
   storageReplica,
   storageWires,
 } from "@pyralog/chain/modules";
-import { fetchClusters, type FoundTx } from "#client";
-import { usage } from "../command-error.ts";
+import { fetchClusters, type FoundTx } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type Connection, type DataPlace } from "../data/on-node.ts";
+import { onNode, type Connection, type DataPlace } from "@pyralog/sdk/data";
 import { localNodes } from "../local-network.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf, type Actor } from "../tx/act.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
 import { Archive } from "./archive.ts";

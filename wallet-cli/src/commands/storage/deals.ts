@@ -1,11 +1,12 @@
 import type { Any, Message } from "@pyralog/chain/codec";
 import { storagePrefix, storageWires } from "@pyralog/chain/modules";
-import { allPages, queryApp, type Chain } from "#client";
-import { loadDevPassword, type SecretPart } from "#keystore";
-import { bothFromAmount } from "#render";
-import { usage } from "../command-error.ts";
+import { allPages, queryApp, type Chain } from "@pyralog/sdk/client";
+import { loadDevPassword } from "#keystore";
+import type { SecretPart } from "@pyralog/sdk/files";
+import { bothFromAmount } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import { Context } from "../context.ts";
-import type { DataPlace } from "../data/on-node.ts";
+import type { DataPlace } from "@pyralog/sdk/data";
 
 export type Deal = storageWires.Deal;
 

@@ -1,15 +1,20 @@
 /** `pyralog storage fetch`: verifies a whole replica before it writes any of its records. */
 import { bytesFromText, compareBytes, concatBytes, equalBytes } from "@pyralog/chain/base";
 import { dealStatusName, hasDealEnded, storageKeys } from "@pyralog/chain/modules";
-import { plain } from "#render";
-import { usage } from "../command-error.ts";
+import { plain } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { roundsOf } from "../data/batches.ts";
 import { recordFromPair, type FileRecord, type Pair } from "../data/file-record.ts";
-import { rangeOf } from "../data/key-range.ts";
-import { onNode, type Connection, type DataPlace } from "../data/on-node.ts";
-import { createProgress, recordsText } from "../data/progress.ts";
-import { readPages } from "../data/read-pages.ts";
+import {
+  createProgress,
+  onNode,
+  rangeOf,
+  readPages,
+  recordsText,
+  type Connection,
+  type DataPlace,
+} from "@pyralog/sdk/data";
 import { RecordWriter } from "../data/record-writer.ts";
 import { actorOf } from "../tx/act.ts";
 import { Archive, secretsOf } from "./archive.ts";

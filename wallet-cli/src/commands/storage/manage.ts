@@ -8,11 +8,13 @@ import {
   storageReplica,
   storageWires,
 } from "@pyralog/chain/modules";
-import { fetchClusters, type Chain } from "#client";
-import { displayFromAmount, plain, tableFromRows, type Result } from "#render";
+import { fetchClusters, type Chain } from "@pyralog/sdk/client";
+import { displayFromAmount, plain, type Result } from "@pyralog/sdk/text";
+import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { isDryRun } from "../data/on-node.ts";
+import { onNode, type DataPlace } from "@pyralog/sdk/data";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf } from "../tx/act.ts";
 import {
   amountText,

@@ -8,17 +8,21 @@ import {
   storageReplica,
   storageWires,
 } from "@pyralog/chain/modules";
-import { fetchClusters, type Chain, type FoundTx } from "#client";
-import { amountFromText, plain } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { fetchClusters, type Chain, type FoundTx } from "@pyralog/sdk/client";
+import { amountFromText, plain } from "@pyralog/sdk/text";
+import { CommandError, durations, quantityFrom, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import type { Pair } from "../data/file-record.ts";
-import { rangeOf } from "../data/key-range.ts";
-import { onNode, type Connection, type DataPlace } from "../data/on-node.ts";
-import { createProgress, recordsText } from "../data/progress.ts";
-import { readPages } from "../data/read-pages.ts";
-import { durations, quantityFrom } from "../replica/request.ts";
-import { findOperator } from "../stake/find-operator.ts";
+import {
+  createProgress,
+  onNode,
+  rangeOf,
+  readPages,
+  recordsText,
+  type Connection,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { findOperator } from "@pyralog/sdk/tx";
 import { act, actorOf, type Actor } from "../tx/act.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
 import { Archive, secretsOf, type DealSecrets } from "./archive.ts";

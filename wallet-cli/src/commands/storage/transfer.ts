@@ -8,13 +8,17 @@ import {
   storageReplica,
   type storageWires,
 } from "@pyralog/chain/modules";
-import { createRpc, dataMethods, textAt } from "#client";
-import { plain } from "#render";
-import { CommandError, usage } from "../command-error.ts";
+import { createRpc, textAt } from "@pyralog/sdk/client";
+import {
+  dataMethods,
+  rangeOf,
+  withRetries,
+  type Connection,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { rangeOf } from "../data/key-range.ts";
-import type { Connection, DataPlace } from "../data/on-node.ts";
-import { withRetries } from "../data/retry.ts";
 import { localNodes } from "../local-network.ts";
 import type { Archive } from "./archive.ts";
 

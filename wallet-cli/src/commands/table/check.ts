@@ -1,11 +1,15 @@
 /** `pyralog table check`: the records that do not fit a table. */
 import { etcd } from "@pyralog/chain/codec";
-import { findPages, type DataNode } from "#client";
-import { plain } from "#render";
+import {
+  createProgress,
+  findPages,
+  onNode,
+  recordsText,
+  shown,
+  type DataNode,
+} from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { onNode } from "../data/on-node.ts";
-import { createProgress, recordsText } from "../data/progress.ts";
-import { shown } from "../data/records.ts";
 import { needs, type Named } from "./request.ts";
 
 export type Misfits = Readonly<{

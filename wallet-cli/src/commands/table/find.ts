@@ -1,12 +1,18 @@
 /** `pyralog data find`: the records of a table that meet conditions. */
 import type { etcd } from "@pyralog/chain/codec";
 import type { JsonObject } from "@pyralog/chain/types";
-import { findPages, type DataNode } from "#client";
-import { usage } from "../command-error.ts";
+import {
+  createProgress,
+  findPages,
+  onNode,
+  recordsText,
+  shown,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
-import { createProgress, recordsText } from "../data/progress.ts";
-import { recordJson, shown } from "../data/records.ts";
+import { recordJson } from "../data/records.ts";
 import { needs } from "./request.ts";
 
 export interface FindWords extends DataPlace {

@@ -1,11 +1,18 @@
 /** `pyralog index create | list | drop`. */
 import type { etcd } from "@pyralog/chain/codec";
-import { awaitIndex, tableMethods, type DataNode } from "#client";
+import {
+  awaitIndex,
+  createProgress,
+  onNode,
+  tableMethods,
+  withRetries,
+  type Connection,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type Connection, type DataPlace } from "../data/on-node.ts";
-import { createProgress } from "../data/progress.ts";
-import { withRetries } from "../data/retry.ts";
+import { isDryRun } from "../data/on-node.ts";
 import { describeTables, needs, onlyTable, sayNotices, stateText, type Named } from "./request.ts";
 
 type IndexWords = DataPlace & { readonly table: string; readonly column: string };

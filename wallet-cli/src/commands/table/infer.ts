@@ -1,10 +1,9 @@
 /** The columns of `table create --infer`. */
 import type { etcd } from "@pyralog/chain/codec";
-import { inferColumns, type DataNode } from "#client";
-import { plain } from "#render";
-import { usage } from "../command-error.ts";
+import { inferColumns, onNode, type DataNode } from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode } from "../data/on-node.ts";
 import { needs, sayNotices, type Named } from "./request.ts";
 
 export async function proposeColumns(

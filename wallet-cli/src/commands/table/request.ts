@@ -1,12 +1,10 @@
 /** What the commands for tables and indexes share. */
 import type { etcd } from "@pyralog/chain/codec";
 import type { JsonObject } from "@pyralog/chain/types";
-import { tableMethods } from "#client";
-import { plain } from "#render";
-import { usage } from "../command-error.ts";
+import { bytesJson, onNode, tableMethods, type DataPlace } from "@pyralog/sdk/data";
+import { plain } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { onNode, type DataPlace } from "../data/on-node.ts";
-import { bytesJson } from "../data/records.ts";
 
 export type Named = DataPlace & { readonly name: string };
 

@@ -1,12 +1,18 @@
 /** `pyralog table create | alter | drop | list | show`. */
 import { bytesFromText, ChainError } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { columnsFromText, tableMethods, type DataNode } from "#client";
+import {
+  columnsFromText,
+  onNode,
+  shown,
+  tableMethods,
+  type DataNode,
+  type DataPlace,
+} from "@pyralog/sdk/data";
 import { tableFromRows } from "#render";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { isDryRun, onNode, type DataPlace } from "../data/on-node.ts";
-import { shown } from "../data/records.ts";
+import { isDryRun } from "../data/on-node.ts";
 import { findMisfits, misfitsText, type Misfits } from "./check.ts";
 import { proposeColumns, showProposal } from "./infer.ts";
 import {

@@ -1,12 +1,11 @@
 /** Sends any messages as the key of `--from`: preview, confirm, sign, and wait for the block. */
-import type { Chain, Coin, FoundTx } from "#client";
-import { bothFromAmount } from "#render";
-import { wordsOf } from "#words";
+import type { Chain, Coin, FoundTx } from "@pyralog/sdk/client";
+import { bothFromAmount } from "@pyralog/sdk/text";
+import { wordsOf } from "@pyralog/sdk/words";
 import type { Any } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
 import { haltWarning, type StakeChange } from "../stake/halt-warning.ts";
-import { draftTx } from "./draft-tx.ts";
-import { previewOf } from "./preview.ts";
+import { draftTx, previewOf } from "@pyralog/sdk/tx";
 import { submitTx } from "./submit-tx.ts";
 
 export interface Actor {

@@ -1,6 +1,7 @@
 import type { Interface } from "ethers";
-import { waitForSigned, waitForTx, type Confirmations, type FoundTx } from "#client";
-import { CommandError } from "../command-error.ts";
+import { waitForSigned, waitForTx, type Confirmations, type FoundTx } from "@pyralog/sdk/client";
+import { CommandError } from "@pyralog/sdk/context";
+import { notFinal } from "@pyralog/sdk/tx";
 import type { Context } from "../context.ts";
 import { confirmationsText, withConfirmations } from "./confirmations.ts";
 import { inOwnTerms } from "./ethereum-tx.ts";
@@ -23,11 +24,6 @@ export function answerMined(
 
 function pendingJson(hash: string): Record<string, string | number | null> {
   return { hash, height: null, code: 0, codespace: "", gasUsed: null, log: "" };
-}
-
-export function notFinal(hash: string, what: string): CommandError {
-  const message = `${what}; before you send again, look with \`pyralog tx wait ${hash}\``;
-  return new CommandError({ code: "NOT_FINAL", message, facts: { hash } });
 }
 
 /** Waits for the block and prints the result. @throws CommandError `NOT_FINAL`, `TX_FAILED` */

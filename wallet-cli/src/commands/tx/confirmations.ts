@@ -1,6 +1,6 @@
 /** Progress of a transaction on a chain that is mined. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { fetchConfirmations, type Confirmations } from "#client";
+import { fetchConfirmations, type Confirmations } from "@pyralog/sdk/client";
 import type { Context } from "../context.ts";
 
 const pollMs = 500;

@@ -6,8 +6,8 @@ import {
   type Any,
   type CoinMessage,
 } from "@pyralog/chain/codec";
-import { plain, type Amount } from "#render";
-import { wordsOf } from "#words";
+import { plain, type Amount } from "@pyralog/sdk/text";
+import { wordsOf } from "@pyralog/sdk/words";
 
 type Display = (amount: Amount) => string;
 

@@ -2,8 +2,8 @@
 import type { Interface } from "ethers";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
-import type { FoundTx } from "#client";
-import { hexFromAddress, type Amount } from "#render";
+import type { FoundTx } from "@pyralog/sdk/client";
+import { hexFromAddress, type Amount } from "@pyralog/sdk/text";
 import { reasonOf } from "../contract/reason.ts";
 
 /** The first byte of a Cosmos transaction: the protobuf tag of its body. */

@@ -1,9 +1,7 @@
-import { sendMessage, type Coin } from "#client";
-import { amountsFromText, bothFromAmount } from "#render";
+import { sendMessage, type Coin } from "@pyralog/sdk/client";
+import { amountsFromText, bothFromAmount } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { draftTx } from "./draft-tx.ts";
-import { partyText, previewOf } from "./preview.ts";
-import { refuseLostRecipient } from "./refuse-recipient.ts";
+import { draftTx, partyText, previewOf, refuseLostRecipient } from "@pyralog/sdk/tx";
 import { submitTx } from "./submit-tx.ts";
 
 export async function sendTx(

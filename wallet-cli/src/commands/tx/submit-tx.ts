@@ -1,12 +1,11 @@
 /** Previews, confirms, signs and sends a drafted transaction, then waits for it. */
 import type { Interface } from "ethers";
-import { ClientError, signTx, type Chain, type FoundTx } from "#client";
-import { loadCrypto } from "#keystore";
-import { CommandError, usage } from "../command-error.ts";
+import { ClientError, signTx, type Chain, type FoundTx } from "@pyralog/sdk/client";
+import { loadCrypto } from "@pyralog/sdk/keys";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { answerPending, awaitSigned, notFinal } from "./await-tx.ts";
-import type { DraftedTx, Priced } from "./draft-tx.ts";
-import { sendWithRetry, type Sign } from "./send-signed.ts";
+import { answerPending, awaitSigned } from "./await-tx.ts";
+import { notFinal, sendWithRetry, type DraftedTx, type Priced, type Sign } from "@pyralog/sdk/tx";
 
 interface Shown {
   readonly from: string;

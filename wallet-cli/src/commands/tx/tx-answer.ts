@@ -1,6 +1,6 @@
 import type { Json } from "@pyralog/chain/types";
-import type { FoundTx } from "#client";
-import { plain } from "#render";
+import type { FoundTx } from "@pyralog/sdk/client";
+import { plain } from "@pyralog/sdk/text";
 
 /** The stable object that `--json` prints of every transaction. */
 export interface TxAnswer {

@@ -1,7 +1,7 @@
 import type { Context } from "../context.ts";
-import { timeoutMsFrom } from "../timeout.ts";
+import { timeoutMsFrom } from "@pyralog/sdk/context";
 import { awaitTx } from "./await-tx.ts";
-import { hashFromText } from "./hash-from-text.ts";
+import { hashFromText } from "@pyralog/sdk/tx";
 
 export async function waitTx(
   context: Context,

@@ -1,10 +1,10 @@
 import { keyWire } from "@pyralog/chain/codec";
 import { slashingWires } from "@pyralog/governance/slashing";
 import { stakingWires } from "@pyralog/governance/staking";
-import { amountFromText } from "#render";
-import { withoutPoint } from "#words";
+import { amountFromText } from "@pyralog/sdk/text";
+import { withoutPoint } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf } from "../tx/act.ts";
 import { publicKeyFrom } from "./public-key.ts";
 

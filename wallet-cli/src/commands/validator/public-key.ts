@@ -1,6 +1,6 @@
 import { bytesFromBase64, ChainError } from "@pyralog/chain/base";
-import { usage } from "../command-error.ts";
-import { fieldsOf, isObject, parseJson, readInputFile } from "../json-input.ts";
+import { usage } from "@pyralog/sdk/context";
+import { fieldsOf, isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
 
 const types = new Set<unknown>(["/cosmos.crypto.ed25519.PubKey", "tendermint/PubKeyEd25519"]);
 

@@ -9,15 +9,15 @@ import {
   type GenesisTerms,
   type Registration,
 } from "@pyralog/governance/genutil";
-import { loadCrypto } from "#keystore";
-import { amountFromText, bothFromAmount, plain, type Unit } from "#render";
-import { withoutPoint } from "#words";
+import { loadCrypto } from "@pyralog/sdk/keys";
+import { amountFromText, bothFromAmount, plain, type Unit } from "@pyralog/sdk/text";
+import { withoutPoint } from "@pyralog/sdk/words";
 import { agentKeyFromText } from "../cluster/agent.ts";
 import { identityWorkFor, solveIdentityWork } from "../cluster/identity-work.ts";
-import { usage } from "../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { readInputFile } from "../json-input.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { readInputFile } from "@pyralog/sdk/files";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { act, actorOf } from "../tx/act.ts";
 import type { NewValidator } from "./create.ts";
 import { publicKeyFrom } from "./public-key.ts";

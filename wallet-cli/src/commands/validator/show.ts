@@ -1,8 +1,8 @@
-import { fetchCommission } from "#client";
-import { displayFromAmount, paragraphs, plain } from "#render";
-import { withPoint } from "#words";
+import { fetchCommission } from "@pyralog/sdk/client";
+import { displayFromAmount, paragraphs, plain } from "@pyralog/sdk/text";
+import { withPoint } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
-import { operatorAddress } from "../stake/find-operator.ts";
+import { operatorAddress } from "@pyralog/sdk/tx";
 import { findValidator } from "../stake/find-validator.ts";
 import { consensusAddressOf } from "../stake/halt-warning.ts";
 import { tokenOf } from "../stake/rewards.ts";

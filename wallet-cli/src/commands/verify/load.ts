@@ -1,19 +1,9 @@
 /** Verification imports the modules' code, so it is loaded on demand. */
-import type { Rpc } from "#client";
 import type { Context } from "../context.ts";
-import type { TrustOptions } from "./verified-head.ts";
 
 /** The same context, unless an option of `--verify` is given. */
 export async function verifyIfAsked(context: Context, command: string): Promise<Context> {
   const { verify, trust, trustPeriod, witness } = context.options;
   if ([verify, trust, trustPeriod, witness].every((option) => option === undefined)) return context;
   return (await import("./verified-context.ts")).verifiedContext(context, command);
-}
-
-/** For the library: each call of the result returns an RPC whose answers are proved at the head. */
-export async function provedReads(rpc: Rpc, options: TrustOptions): Promise<() => Promise<Rpc>> {
-  const { followHead } = await import("./verified-head.ts");
-  const { ProvedRpc } = await import("./proved-rpc.ts");
-  const head = await followHead(rpc, options);
-  return async () => new ProvedRpc(rpc, await head());
 }

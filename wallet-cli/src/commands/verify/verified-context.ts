@@ -1,10 +1,9 @@
 /** `--verify`: the context in which a command's reads are proved, or the command is refused. */
-import { Output, type Result } from "#render";
-import { usage } from "../command-error.ts";
+import { Output } from "#render";
+import type { Result } from "@pyralog/sdk/text";
+import { usage } from "@pyralog/sdk/context";
 import { Context } from "../context.ts";
-import { ProvedRpc } from "./proved-rpc.ts";
-import { followHead } from "./verified-head.ts";
-import { VerifyError } from "./verify-error.ts";
+import { followHead, ProvedRpc, VerifyError } from "@pyralog/sdk/verify";
 
 /** Commands whose reads `ProvedRpc` can all prove. */
 const provable: readonly string[] = [

@@ -1,5 +1,5 @@
 import { queryWires, type Instance } from "@pyralog/circuits/private-wires";
-import { allPages } from "#client";
+import { allPages } from "@pyralog/sdk/client";
 import { tableFromRows } from "#render";
 import type { Context } from "../../context.ts";
 import { actorOf } from "../../tx/act.ts";

@@ -2,9 +2,9 @@
 import { domainOf, systemOf, type TransitionClaim } from "@pyralog/circuits/accounts";
 import { queryRollup } from "@pyralog/circuits/rollup-reader";
 import type { Rollup } from "@pyralog/circuits/rollup-wires";
-import { CommandError, usage } from "../../command-error.ts";
+import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../../context.ts";
-import { queryOf } from "../followed-rollup.ts";
+import { queryOf } from "@pyralog/sdk/rollup";
 import type { Transition } from "./transition-file.ts";
 
 /** @throws CommandError `ROLLUP_UNKNOWN`, `USAGE` */

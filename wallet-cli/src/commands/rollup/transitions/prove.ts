@@ -13,10 +13,10 @@ import { proveStark } from "@pyralog/circuits/prover";
 import { queryRollup } from "@pyralog/circuits/rollup-reader";
 import type { Batch } from "@pyralog/circuits/rollup-wires";
 import { updatesMax } from "@pyralog/circuits/stark";
-import { usage } from "../../command-error.ts";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../../context.ts";
 import { isDryRun } from "../../data/on-node.ts";
-import { chosenId, queryOf } from "../followed-rollup.ts";
+import { chosenId, queryOf } from "@pyralog/sdk/rollup";
 import { claimOf, fetchStarkRollup } from "./claim.ts";
 import { summaryOf, transitionToText } from "./transition-file.ts";
 

@@ -1,8 +1,8 @@
 import { base64FromBytes, bigEndian, fromBigEndian, hexFromBytes } from "@pyralog/chain/base";
-import { usage } from "../../command-error.ts";
-import { bytesFromBase64Field } from "../../data/file-record.ts";
-import { fieldsOf, isObject } from "../../json-input.ts";
-import { countAt, hexAt } from "../commitments/claim.ts";
+import { usage } from "@pyralog/sdk/context";
+import { bytesFromBase64Field } from "@pyralog/sdk/data";
+import { fieldsOf, isObject } from "@pyralog/sdk/files";
+import { countAt, hexAt } from "@pyralog/sdk/commitments";
 
 export interface Transition {
   readonly chainId: string;

@@ -1,0 +1,12 @@
+/** Cross-cluster transactions: steps, the encrypted submission, and its outcome. */
+export {
+  answerState,
+  answerText,
+  awaitOutcome,
+  outcome,
+  type Awaited,
+  type Transaction,
+} from "./outcome.ts";
+export { feesOf, idIn } from "./fees.ts";
+export { readStep, stepsFromText, txnFromSteps, Words, type Step } from "./steps.ts";
+export { anyFromSubmission, createSubmission, type Submission } from "./submission.ts";

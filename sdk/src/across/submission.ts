@@ -1,0 +1,93 @@
+/** Builds a cross-cluster transaction's message, with each part encrypted to its cluster. */
+import { randomBytes } from "node:crypto";
+import { defined } from "@pyralog/chain/base";
+import type { etcd } from "@pyralog/chain/codec";
+import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
+import { acrossWires, sealPart } from "@pyralog/chain/modules";
+import { createAddress } from "@pyralog/chain/types";
+import type { membershipWires } from "@pyralog/governance/membership";
+import { fetchClusters, type Chain, type Coin } from "#client";
+import { usage, type CallContext } from "#context";
+import { findOperator } from "#tx";
+
+interface PartAsked {
+  /** The cluster's registered name or operator address. */
+  readonly cluster: string;
+  readonly txn: etcd.TxnRequest;
+}
+
+export interface Asked {
+  readonly chain: Chain;
+  readonly sender: Uint8Array;
+  readonly parts: readonly PartAsked[];
+  readonly payments: readonly { readonly to: string; readonly amount: readonly Coin[] }[];
+  /** Blocks that the clusters have to vote. */
+  readonly heights: bigint;
+  /** The public key to which read values are encrypted; empty if none are wanted. */
+  readonly replyKey: Uint8Array;
+  readonly crypto: Crypto;
+}
+
+export interface Submission {
+  readonly message: acrossWires.MsgSubmit;
+  /** In the order of the parts. */
+  readonly clusters: readonly membershipWires.Cluster[];
+}
+
+/** @throws CommandError `USAGE` naming the cluster that cannot take part */
+export async function createSubmission(context: CallContext, asked: Asked): Promise<Submission> {
+  const { chain, sender, parts, payments, heights } = asked;
+  const entries = await fetchClusters(context.rpc);
+  const clusters = parts.map(({ cluster: text }) =>
+    withAgent(findOperator(context, { noun: "cluster", text, entries, chain })),
+  );
+  if (new Set(clusters).size < clusters.length) throw usage("name each cluster once");
+  const message = {
+    sender: context.spelled(sender, chain.prefix).address,
+    parts: clusters.map((cluster, index) => {
+      const { txn } = defined(parts[index], "each cluster has a part");
+      return { cluster: cluster.operator, sealed: seal(txn, { ...asked, cluster }) };
+    }),
+    payments: payments.map(({ to, amount }) => ({ to, amount: amount.map(coinToWire) })),
+    deadline: chain.height + heights,
+  };
+  return { message, clusters };
+}
+
+function withAgent(cluster: membershipWires.Cluster): membershipWires.Cluster {
+  if (cluster.agent !== "") return cluster;
+  throw usage(
+    `${cluster.name} takes no part in transactions across clusters: its operator has named no ` +
+      "agent (`pyralog cluster agent`)",
+  );
+}
+
+function seal(
+  txn: etcd.TxnRequest,
+  to: Asked & { readonly cluster: membershipWires.Cluster },
+): Uint8Array {
+  const { cluster, crypto, chain, sender, replyKey } = to;
+  return sealPart(
+    { txn, replyKey },
+    {
+      crypto,
+      publicKey: cluster.encryptionKey,
+      entropy: new Uint8Array(randomBytes(32)),
+      chainId: chain.chainId,
+      sender: createAddress(sender),
+      cluster: createAddress(bytesFromBech32(cluster.operator).bytes),
+    },
+  );
+}
+
+function coinToWire({ denom, amount }: Coin): { readonly denom: string; readonly amount: string } {
+  return { denom, amount: amount.toString() };
+}
+
+export function anyFromSubmission({ message }: Submission): {
+  readonly typeUrl: string;
+  readonly value: Uint8Array;
+} {
+  const { submitWire } = acrossWires;
+  return { typeUrl: `/${submitWire.name}`, value: submitWire.encode(message) };
+}

@@ -1,0 +1,20 @@
+/** Requests to a cluster's data port, over gRPC. Node only. */
+export { bulkMethods } from "./bulk-methods.ts";
+export { dataMethods } from "./data-methods.ts";
+export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
+export { DataNode, hasStatus, type Method } from "./grpc.ts";
+export { rangeOf, type KeyRange, type Keys } from "./key-range.ts";
+export { NearestNode } from "./nearest-node.ts";
+export { accessOf, onNode, type Connection, type DataPlace } from "./on-node.ts";
+export { createProgress, recordsText } from "./progress.ts";
+export { inferColumns, querySql } from "./query-sql.ts";
+export { readPages, type Page } from "./read-pages.ts";
+export { bytesAt, bytesFromBase64Field, bytesJson, shown, textIn } from "./record-json.ts";
+export { explained, rootRole } from "./remedies.ts";
+export { discoveryMethods, replicaMethods } from "./replica-methods.ts";
+export { withRetries } from "./retry.ts";
+export { revisionFrom, type Export } from "./revision.ts";
+export { enrolShard, shardMethods } from "./shard-methods.ts";
+export { ownersOf } from "./shard-owners.ts";
+export { ShardRouter } from "./shard-router.ts";
+export { awaitIndex, columnsFromText, findPages, isMisfit, tableMethods } from "./table-methods.ts";

@@ -1,0 +1,13 @@
+/** What is public of a named key. */
+/** A key file in Web3 Secret Storage v3, with public data in an extra `x-pyralog` section. */
+
+export interface PublicPart {
+  readonly address: Uint8Array;
+  readonly publicKey: Uint8Array;
+  /** A development key: its secret is public, so it signs only on development chains. */
+  readonly dev: boolean;
+}
+
+export interface StoredKey extends PublicPart {
+  readonly name: string;
+}

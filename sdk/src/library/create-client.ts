@@ -1,0 +1,56 @@
+/** The library's client: as `pyralog tx send`, but without stored keys, settings or output. */
+import { fetchBalances, sendMessage, type Rpc } from "#client";
+import { Account, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
+import { contextOf, partyOf, type Prover } from "#context";
+import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
+import { assertAmount, pyr } from "#text";
+import type { Client, Payment, Receipt } from "./types.ts";
+
+/** @param prover replaces the real one, which is loaded with the first proof */
+export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
+  const { chainId } = await contextOf(rpc).chain();
+  return {
+    chainId,
+    async balance(address) {
+      const context = contextOf(rpc);
+      const { prefix } = await context.chain();
+      const party = await partyOf(context, { address, prefix });
+      const coins = await fetchBalances(rpc, context.spelled(party.address, prefix).address);
+      return coins.find(({ denom }) => denom === pyr.base)?.amount ?? 0n;
+    },
+    pay: (payment) => pay(rpc, payment),
+    wait: async (hash) => receiptOf(await findByHash(contextOf(rpc), hash)),
+    across: (request) => createAcrossMessage(contextOf(rpc), request),
+    sendAcross: (request) => sendAcross(contextOf(rpc), request),
+    waitAcross: (hash) => waitAcross(contextOf(rpc), hash),
+    async rollup(account, options) {
+      assertAccount(account);
+      const { openRollup } = await import("./rollup.ts");
+      return openRollup(account, { ...options, rpc });
+    },
+    verifyRecord: async (proof) => (await import("./commitments.ts")).verify(contextOf(rpc), proof),
+    async shielded(account, options) {
+      assertAccount(account);
+      // Imported lazily: the note hash takes longer to load than a whole public payment takes.
+      const { openShielded } = await import("./shielded.ts");
+      const { cacheDirectory, provingKey } = options ?? {};
+      return openShielded(account, { rpc, prover, cacheDirectory, provingKey });
+    },
+  };
+}
+
+async function pay(rpc: Rpc, { from, to, amount, memo }: Payment): Promise<Receipt> {
+  assertAmount(amount);
+  assertAccount(from);
+  const context = contextOf(rpc, { memo });
+  const chain = await context.chain();
+  const party = await partyOf(context, { address: to, prefix: chain.prefix });
+  await refuseLostRecipient(context, { to: party, chain });
+  const spent = [{ denom: pyr.base, amount }];
+  const message = sendMessage({
+    from: context.spelled(Account.keyOf(from).address, chain.prefix).address,
+    to: context.spelled(party.address, chain.prefix).address,
+    amount: spent,
+  });
+  return receiptOf(await transact(context, { from, messages: [message], spent }));
+}

@@ -1,0 +1,147 @@
+/** The rollup for programs, by the steps of `pyralog rollup`. */
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+import { ChainError, hexFromBytes } from "@pyralog/chain/base";
+import type { Action } from "@pyralog/circuits/accounts";
+import type { Rpc } from "#client";
+import { Account, hashFromText, publicKeyOf } from "#tx";
+import { contextOf, partyOf, refuseSecrets, type CallContext } from "#context";
+import * as steps from "#rollup";
+import { assertAmount, pyr } from "#text";
+import type { CommitRequest } from "./commitment-types.ts";
+import { commit, prove } from "./commitments.ts";
+import type { RollupAccount, RollupOptions, RollupReceipt, RollupStatus } from "./rollup-types.ts";
+
+export async function openRollup(
+  account: Account,
+  options: RollupOptions & { readonly rpc: Rpc },
+): Promise<RollupAccount> {
+  const contextFor = (wait = true): CallContext => rollupContext(options, wait);
+  const { address, secretKey } = Account.keyOf(account);
+  const chain = await contextFor().chain();
+  const owner = { chain, key: publicKeyOf(account), secretKey };
+  const personIn = async (context: CallContext): Promise<steps.RollupPerson> => {
+    return { ...owner, rollup: await steps.FollowedRollup.open(context) };
+  };
+  const send = async (context: CallContext, operation: Action): Promise<RollupReceipt> => {
+    return sendAs(context, { person: await personIn(context), operation });
+  };
+  return {
+    async balance() {
+      const rollup = await steps.FollowedRollup.open(contextFor());
+      return (await steps.holdingsOf(rollup, address)).balance;
+    },
+    balances: () => balancesOf(contextFor(), address),
+    async deposit(amount, { wait } = {}) {
+      assertPositive(amount);
+      const context = contextFor(wait);
+      return receiptOf(await steps.deposit(context, { person: await personIn(context), amount }));
+    },
+    async pay({ to, amount }, { wait } = {}) {
+      assertPositive(amount);
+      const context = contextFor(wait);
+      const party = await partyOf(context, { address: to, prefix: chain.prefix });
+      await steps.refuseRollupRecipient(context, { to: party, chain });
+      return send(context, { kind: "transfer", recipient: party.address, amount });
+    },
+    async withdraw(amount, { wait } = {}) {
+      assertPositive(amount);
+      return send(contextFor(wait), { kind: "withdrawal", amount });
+    },
+    commit: (request, { wait } = {}) => commitAs(contextFor(wait), { personIn, request }),
+    prove: (request) => prove(contextFor(), { ...request, address }),
+    async operation(hash) {
+      await refuseSecrets(contextFor(), { texts: [hash], place: "hash" });
+      return steps.operationStatus(contextFor(), hashFromText(hash));
+    },
+    status: async () => statusOf(contextFor(), await steps.FollowedRollup.open(contextFor())),
+    rebuild: async () => statusOf(contextFor(), await steps.FollowedRollup.rebuild(contextFor())),
+    async exit({ wait } = {}) {
+      const context = contextFor(wait);
+      const { status, paid } = await steps.exitAll(context, await personIn(context));
+      return { status: status === "final" ? status : "waiting", paid };
+    },
+  };
+}
+
+async function sendAs(
+  context: CallContext,
+  {
+    person: newest,
+    operation,
+  }: { readonly person: steps.RollupPerson; readonly operation: Action },
+): Promise<RollupReceipt> {
+  const person =
+    operation.kind === "withdrawal"
+      ? await steps.holderOf(context, { person: newest, amount: operation.amount })
+      : newest;
+  return receiptOf(await steps.sendOperation(context, { person, operation, doing: [], shown: "" }));
+}
+
+async function balancesOf(
+  context: CallContext,
+  owner: Uint8Array,
+): ReturnType<RollupAccount["balances"]> {
+  const newest = await steps.FollowedRollup.open(context);
+  const older = await steps.olderHoldings(context, { rollup: newest, owner });
+  return [await steps.holdingsOf(newest, owner), ...older].map(({ rollup, balance, queued }) => {
+    return { id: Number(rollup.id), frozen: rollup.view.rollup.frozen, balance, queued };
+  });
+}
+
+async function commitAs(
+  context: CallContext,
+  asked: {
+    readonly personIn: (context: CallContext) => Promise<steps.RollupPerson>;
+    readonly request: CommitRequest;
+  },
+): ReturnType<RollupAccount["commit"]> {
+  const { personIn, request } = asked;
+  const { sent, commitment } = await commit(context, { person: await personIn(context), request });
+  return { ...receiptOf(sent), ...commitment };
+}
+
+function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boolean): CallContext {
+  const { rpc, id, sequencer, fee, timeoutSeconds } = options;
+  if (fee !== undefined) assertAmount(fee);
+  return contextOf(rpc, {
+    cacheDirectory: resolve(options.cacheDirectory ?? join(homedir(), ".cache", "pyralog")),
+    flags: {
+      wait: wait ? "block" : "pool",
+      ...(id !== undefined && { rollup: String(id) }),
+      ...(sequencer !== undefined && { sequencer }),
+      ...(fee !== undefined && { operationFee: `${fee}${pyr.base}` }),
+      ...(timeoutSeconds !== undefined && { timeout: String(timeoutSeconds) }),
+    },
+  });
+}
+
+async function statusOf(
+  context: CallContext,
+  { view }: steps.FollowedRollup,
+): Promise<RollupStatus> {
+  const { id, frozen, overdue, root, batches, accounts } = view.rollup;
+  const { progress: _, ...sequencer } = await steps.sequencerStatus(context, id);
+  return {
+    id: Number(id),
+    proofSystem: view.tree.system,
+    frozen,
+    overdue,
+    root: hexFromBytes(root).toUpperCase(),
+    batches: Number(batches),
+    accounts,
+    queue: view.queue.length,
+    sequencer,
+  };
+}
+
+function receiptOf({ hash, status, fee, batch, height }: steps.Sent): RollupReceipt {
+  if (status !== "final") return { hash, fee, status: "accepted" };
+  return { hash, fee, status, batch: Number(batch), height: Number(height) };
+}
+
+function assertPositive(amount: bigint): void {
+  assertAmount(amount);
+  if (amount > 0n) return;
+  throw new ChainError({ code: "AMOUNT_INVALID", message: "the amount must be above zero" });
+}

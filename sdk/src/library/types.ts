@@ -1,0 +1,120 @@
+import type { Account, Receipt } from "#tx";
+import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
+import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
+
+export type { Receipt };
+export type * from "./commitment-types.ts";
+export type * from "./rollup-types.ts";
+
+export interface ConnectOptions {
+  /**
+   * Proves `chainId` and `balance`; a failed proof is `PROOF_FAILED`. Every other method then fails
+   * with `NOT_PROVABLE`: send through a second client.
+   */
+  readonly verify?: {
+    /** `HEIGHT:HASH` of a recent block that you trust. */
+    readonly trust: string;
+    /** URLs of other nodes that must confirm each header. */
+    readonly witnesses?: readonly string[];
+    /** How long a block is trusted; `168h` unless given. */
+    readonly trustPeriod?: string;
+  };
+}
+
+export interface Payment {
+  readonly from: Account;
+  /** `pyr1…` or `0x…` */
+  readonly to: string;
+  /** In apyr, as `parseAmount("1.5pyr")` gives it. */
+  readonly amount: bigint;
+  /** Public and permanent. */
+  readonly memo?: string;
+}
+
+/** An atomic transaction across several clusters. */
+export interface AcrossRequest {
+  /** The signer: `pyr1…` or `0x…` */
+  readonly sender: string;
+  readonly parts: readonly {
+    /** The cluster's name or operator address. */
+    readonly cluster: string;
+    /** As `if /order/7 = open put /order/7 paid`. */
+    readonly steps: string;
+  }[];
+  /** Paid if every cluster agrees; in apyr. */
+  readonly payments?: readonly { readonly to: string; readonly amount: bigint }[];
+  /** How many blocks the clusters have to agree; 100 unless given. */
+  readonly heights?: number;
+}
+
+/** For CosmJS, whose registry needs `acrossTypes` for it. */
+export interface AcrossMessage {
+  readonly typeUrl: string;
+  readonly value: object;
+}
+
+/**
+ * Every failure is an `Error` with a `code`. After `NOT_FINAL` a payment may still be made: call
+ * `wait(error.facts.hash)` before you pay again. After any other code it was not made.
+ */
+export interface Client {
+  readonly chainId: string;
+  /** An account's balance, in apyr. */
+  balance(address: string): Promise<bigint>;
+  /** Signs, sends, and waits for the block. The fee follows from the node's gas estimate. */
+  pay(payment: Payment): Promise<Receipt>;
+  /** Waits until a block holds the transaction, for a minute at most. */
+  wait(hash: string): Promise<Receipt>;
+  /** Builds a cross-cluster message, encrypted to its clusters, for CosmJS to sign. */
+  across(request: AcrossRequest): Promise<AcrossMessage>;
+  /**
+   * Signs and sends a cross-cluster transaction, and waits for its outcome. An abort is an outcome,
+   * not an error. After `NOT_FINAL`, call `waitAcross(error.facts.hash)`.
+   */
+  sendAcross(request: AcrossTransaction): Promise<AcrossOutcome>;
+  /** Waits for the outcome of the cross-cluster transaction with this hash. */
+  waitAcross(hash: string): Promise<AcrossOutcome>;
+  /** Opens the account in the rollup, the same one that `pyralog rollup` uses. */
+  rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
+  /** Checks a record's proof against the chain alone. A false one is `RECORD_PROOF_FALSE`. */
+  verifyRecord(proof: RecordProof): Promise<VerifiedRecord>;
+  /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
+  shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
+}
+
+export interface AcrossTransaction extends Omit<AcrossRequest, "sender"> {
+  readonly from: Account;
+}
+
+/** The receipt is the submission's; the decision comes in a later block. */
+export interface AcrossOutcome extends Receipt {
+  /** The number that `pyralog data outcome` takes. */
+  readonly id: bigint;
+  readonly outcome: "committed" | "aborted";
+  /** The clusters that voted to abort. Empty after a commit, and after a timeout without any. */
+  readonly refusals: readonly { readonly cluster: string; readonly reason: string }[];
+}
+
+export interface ShieldedOptions {
+  /**
+   * Keeps an encrypted scan of the pool, which can be rebuilt; also the proving key, if the user's
+   * cache cannot be written. A wallet's home may be shared. Defaults to `~/.cache/pyralog`.
+   */
+  readonly cacheDirectory?: string;
+  /** A file or URL of the chain's proving key, tried before the URL that the chain names. */
+  readonly provingKey?: string;
+}
+
+/** Amounts are in apyr. Calls on one object run one after the other, so no note is spent twice. */
+export interface ShieldedAccount {
+  /** `pyrshield1…`: where others pay privately. */
+  readonly address: string;
+  /** The sum of the unspent notes. */
+  balance(): Promise<bigint>;
+  /** Moves coins of the public account into the pool. The account and the amount are public. */
+  deposit(amount: bigint): Promise<Receipt>;
+  /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */
+  pay(payment: Omit<Payment, "from">): Promise<Receipt>;
+  /** Pays a public address from the pool. Everything but the payer is public. */
+  withdraw(payment: Omit<Payment, "from">): Promise<Receipt>;
+}

@@ -1,0 +1,19 @@
+/** The steps of private payments. Slow to load: import it on demand. */
+export { buildSplit } from "./build-split.ts";
+export { stepsOf } from "./choose-notes.ts";
+export { proveDeposit } from "./deposit.ts";
+export { memoOf } from "./memo.ts";
+export { mergeAll, planFor, sendPlanned, type Payment, type Plan } from "./pay.ts";
+export type { ShieldedPerson } from "./person.ts";
+export { ScanFile } from "./scan-file.ts";
+export {
+  balanceOf,
+  emptyScan,
+  scanOn,
+  unspentIn,
+  type Outflow,
+  type PublicSide,
+  type Reader,
+  type Scan,
+} from "./scan.ts";
+export { syncScan } from "./sync.ts";

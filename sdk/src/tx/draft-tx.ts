@@ -1,0 +1,174 @@
+/** Builds an unsigned transaction from messages: account, gas, fee and a balance check. */
+import {
+  expectedSequence,
+  fetchAccount,
+  fetchBalances,
+  simulateTx,
+  type Chain,
+  type ChainAccount,
+  type Coin,
+  type TxDraft,
+} from "#client";
+import type { StoredKey } from "#keys";
+import { amountFromText, amountsFromText, bothFromAmount } from "#text";
+import type { Any } from "@pyralog/chain/codec";
+import { CommandError, refuseSecrets, usage, type CallContext } from "#context";
+
+/** The maximum cost of a Cosmos or Ethereum transaction. */
+export interface Priced {
+  readonly draft: Pick<TxDraft, "fee" | "gasLimit" | "memo">;
+  /** Gas used in simulation; undefined if the user gave the limit. */
+  readonly gasSimulated: bigint | undefined;
+}
+
+export interface DraftedTx extends Priced {
+  readonly draft: TxDraft;
+  readonly accountNumber: bigint;
+}
+
+export interface TxPlan {
+  readonly from: StoredKey;
+  readonly chain: Chain;
+  readonly messages: readonly Any[];
+  /** What leaves the account besides the fee. */
+  readonly spent: readonly Coin[];
+}
+
+/** The limit is 1.4 times the simulated gas, since usage in the block differs slightly. */
+const gasNumerator = 14n;
+const gasDenominator = 10n;
+const gasPriceDefault = 1_000_000_000n;
+const gasMax = 2n ** 63n - 1n;
+
+/**
+ * @throws CommandError `SECRET_TYPED`, `ACCOUNT_UNKNOWN`, `FUNDS_INSUFFICIENT`; ClientError when it
+ * would fail.
+ */
+export async function draftTx(context: CallContext, plan: TxPlan): Promise<DraftedTx> {
+  const { from, chain, messages, spent } = plan;
+  const { memo = "" } = context.options;
+  await refuseSecrets(context, { texts: [memo], place: "memo" });
+  const { address } = context.spelled(from.address, chain.prefix);
+  const [account, balances] = await Promise.all([
+    fetchAccount(context.rpc, address),
+    fetchBalances(context.rpc, address),
+  ]);
+  if (account === undefined) throw accountUnknown(from.name, address);
+  assertAffordable({ balances, spent, chain, name: from.name });
+  const unpriced = {
+    messages,
+    memo,
+    fee: [],
+    gasLimit: 0n,
+    sequence: account.sequence,
+    publicKey: from.publicKey,
+  };
+  const price = priceOf(context, chain);
+  const { gasLimit, gasSimulated } = await gasOf(context, { ...unpriced, fee: [leastOf(price)] });
+  const fee = feeOf(context, { chain, price, gasLimit });
+  assertAffordable({ balances, spent: [...spent, ...fee], chain, name: from.name });
+  return { draft: { ...unpriced, fee, gasLimit }, ...numberOf(account), gasSimulated };
+}
+
+/** Checks the balance before any slow work. @throws CommandError `FUNDS_INSUFFICIENT` */
+export async function assertHolds(
+  context: CallContext,
+  { from, chain, spent }: Omit<TxPlan, "messages">,
+): Promise<void> {
+  const { address } = context.spelled(from.address, chain.prefix);
+  const balances = await fetchBalances(context.rpc, address);
+  assertAffordable({ balances, spent, chain, name: from.name });
+}
+
+/** Deducting a fee costs gas too, so the simulation includes this minimal fee. */
+function leastOf({ denom }: Coin): Coin {
+  return { denom, amount: 1n };
+}
+
+function numberOf({ accountNumber }: ChainAccount): { readonly accountNumber: bigint } {
+  return { accountNumber };
+}
+
+async function gasOf(
+  context: CallContext,
+  draft: TxDraft,
+): Promise<{ readonly gasLimit: bigint; readonly gasSimulated: bigint | undefined }> {
+  const { gas = "auto" } = context.options;
+  if (gas !== "auto") return { gasLimit: gasFromText(gas), gasSimulated: undefined };
+  const gasSimulated = await simulate(context, draft);
+  return { gasLimit: withReserve(gasSimulated), gasSimulated };
+}
+
+export function withReserve(gasSimulated: bigint): bigint {
+  return (gasSimulated * gasNumerator + gasDenominator - 1n) / gasDenominator;
+}
+
+/** Retries with the expected sequence, since a block may have used the one that was fetched. */
+async function simulate({ rpc }: CallContext, draft: TxDraft): Promise<bigint> {
+  try {
+    return await simulateTx(rpc, draft);
+  } catch (error) {
+    const sequence = expectedSequence(error);
+    if (sequence === undefined) throw error;
+    return simulateTx(rpc, { ...draft, sequence });
+  }
+}
+
+export function gasFromText(text: string): bigint {
+  const gas = /^\d{1,19}$/.test(text) ? BigInt(text) : 0n;
+  if (gas > 0n && gas <= gasMax) return gas;
+  throw usage(`--gas ${text} cannot be; write auto, or a number such as 100000`);
+}
+
+/** The gas price from the settings, or the default in the chain's token. */
+export function priceOf({ settings }: CallContext, { denominations }: Chain): Coin {
+  const { "gas-price": setting } = settings;
+  if (setting !== undefined) return amountFromText(setting, denominations);
+  return { denom: denominations[0]?.base ?? "apyr", amount: gasPriceDefault };
+}
+
+/** `--fees`, or the price of the gas. */
+export function feeOf(
+  { options: { fees } }: CallContext,
+  priced: { readonly chain: Chain; readonly price: Coin; readonly gasLimit: bigint },
+): readonly Coin[] {
+  const { chain, price, gasLimit } = priced;
+  if (fees !== undefined) return amountsFromText(fees, chain.denominations);
+  const amount = price.amount * gasLimit;
+  return amount === 0n ? [] : [{ denom: price.denom, amount }];
+}
+
+export function assertAffordable(bill: {
+  readonly balances: readonly Coin[];
+  readonly spent: readonly Coin[];
+  readonly chain: Chain;
+  readonly name: string;
+}): void {
+  const { denominations } = bill.chain;
+  const totals = new Map<string, bigint>();
+  for (const { denom, amount } of bill.spent) {
+    totals.set(denom, (totals.get(denom) ?? 0n) + amount);
+  }
+  for (const [denom, needed] of totals) {
+    const held = bill.balances.find((coin) => coin.denom === denom)?.amount ?? 0n;
+    if (held >= needed) continue;
+    throw new CommandError({
+      code: "FUNDS_INSUFFICIENT",
+      message:
+        `${bill.name} holds ${bothFromAmount({ denom, amount: held }, denominations)} and would ` +
+        `need ${bothFromAmount({ denom, amount: needed }, denominations)}, the fee included; ` +
+        "send less, or pay something in first",
+      facts: { denom, held, needed },
+    });
+  }
+}
+
+function accountUnknown(name: string, address: string): CommandError {
+  return new CommandError({
+    code: "ACCOUNT_UNKNOWN",
+    message:
+      `${name} has no account on this chain yet; ` +
+      `somebody must pay something to ${address} first`,
+    facts: { address },
+  });
+}

@@ -1,0 +1,27 @@
+/** Drafts, signs and sends a transaction, and waits for its block. */
+export {
+  assertAffordable,
+  assertHolds,
+  draftTx,
+  feeOf,
+  gasFromText,
+  priceOf,
+  withReserve,
+  type DraftedTx,
+  type Priced,
+} from "./draft-tx.ts";
+export { findOperator, operatorAddress } from "./find-operator.ts";
+export { hashFromText } from "./hash-from-text.ts";
+export { notFinal } from "./not-final.ts";
+export { partyText, previewOf } from "./preview.ts";
+export { refuseLostRecipient } from "./refuse-recipient.ts";
+export { sendSigned, sendWithRetry, type Sign } from "./send-signed.ts";
+export { Account } from "./account.ts";
+export {
+  assertAccount,
+  findByHash,
+  publicKeyOf,
+  receiptOf,
+  transact,
+  type Receipt,
+} from "./transact.ts";
