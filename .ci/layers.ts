@@ -6,7 +6,7 @@ export const layers: readonly (readonly string[])[] = [
   ["chain/base", "explorer/api", "explorer/site"],
   ["chain/codec", "chain/crypto", "chain/query", "chain/stamps", "node/ports", "node/log"],
   ["chain/merkle", "grpc"],
-  ["chain/types", "chain/raft"],
+  ["chain/types", "chain/raft", "chain/history"],
   ["chain/abci", "chain/light", "chain/finality"],
   [
     "chain/consensus",

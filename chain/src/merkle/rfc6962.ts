@@ -84,6 +84,10 @@ function leafPreimage(leaf: Uint8Array): Uint8Array {
   return leafScratch.subarray(0, leaf.length + 1);
 }
 
+export function merkleLeafHash(leaf: Uint8Array): Uint8Array {
+  return sha256(leafPreimage(leaf));
+}
+
 export function merkleInnerHash(left: Uint8Array, right: Uint8Array): Uint8Array {
   return sha256(concatBytes([innerPrefix, left, right]));
 }
@@ -93,7 +97,7 @@ export function merkleProofs(leaves: readonly Uint8Array[]): {
   readonly root: Uint8Array;
   readonly proofs: readonly LeafProof[];
 } {
-  const levels = [leaves.map((leaf) => sha256(leafPreimage(leaf)))];
+  const levels = [leaves.map((leaf) => merkleLeafHash(leaf))];
   for (let last = levels[0] ?? []; last.length > 1; levels.push(last)) last = levelAbove(last);
   const proofs = leaves.map((_, index) => proofAt(levels, index));
   return { root: levels.at(-1)?.[0] ?? sha256(emptyBytes), proofs };

@@ -9,6 +9,7 @@ export * from "./packed-batch.ts";
 export * from "./cluster.ts";
 export * from "./discovery.ts";
 export * from "./features.ts";
+export * from "./history.ts";
 export * from "./ids.ts";
 export * from "./internal.ts";
 export * from "./kv.ts";

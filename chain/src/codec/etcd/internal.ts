@@ -36,6 +36,7 @@ import {
   authUserListRequestWire,
   authUserRevokeRoleRequestWire,
 } from "./auth.ts";
+import { historyCommandWire } from "./history.ts";
 import { packedBatchWire } from "./packed-batch.ts";
 import {
   compactionRequestWire,
@@ -170,11 +171,16 @@ export const internalRaftRequestWire = message("etcdserverpb.InternalRaftRequest
   /** A command for the replicated prefixes, which the node encodes. */
   replicaCommand: bytes(10015),
   tables: optional(10044, tablesCommandWire),
+  history: optional(10046, historyCommandWire),
+  /** In a cluster that keeps a history: the proposer's random bytes, for salts. */
+  entropy: bytes(10047),
+  /** For the history: the user whose permissions another shard, or the API, has checked. */
+  forUser: string(10048),
   /** Raises the cluster's feature level to this one; otherwise zero. */
   featureLevel: uint32(10016),
   /** The applied index at which the leader ordered a lease expiry or checkpoint; otherwise zero. */
   decidedAt: safeUint64(10020),
-  /** The proposer's wall clock, in a cluster that has replicated prefixes; otherwise zero. */
+  /** The proposer's wall clock, with replicated prefixes or a history; otherwise zero. */
   proposedAtMs: safeUint64(10021),
   /** With `bulkBatch`, on unified shards: another shard has written the batch before it. */
   isNextBatch: bool(10045),
