@@ -10,6 +10,7 @@ import {
   string,
   strings,
   uint32,
+  uint64,
   type MessageValue,
 } from "../wire/index.ts";
 import { responseHeaderWire } from "./kv.ts";
@@ -100,6 +101,8 @@ const partInDoubtWire = message("pyralog.cluster.v1.PartInDoubt", {
   keys: repeated(3, message("pyralog.cluster.v1.PartKeys", { key: bytes(1), rangeEnd: bytes(2) })),
   /** The decision is lost, so the part was dropped. Otherwise its keys are still locked. */
   isAborted: bool(4),
+  /** Set if a restore has left the keys out of this cross-cluster transaction. */
+  crossClusterId: uint64(5),
 });
 export type PartInDoubt = MessageValue<typeof partInDoubtWire>;
 

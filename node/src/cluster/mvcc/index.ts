@@ -89,7 +89,7 @@ export {
   versionKey,
   type TableRange,
 } from "./table-keys.ts";
-export { decodeState, encodeState, type TableState } from "./table-state.ts";
+export { decodeState, encodeState, gapEnd, type TableState } from "./table-state.ts";
 export { touchedKeys, writtenRanges } from "./touched-keys.ts";
 export { isReadOnly, transact } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";

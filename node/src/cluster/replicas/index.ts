@@ -62,7 +62,14 @@ export {
 export { hasSpareCopy } from "./promotion.ts";
 export { lacksRevisions, recordsRevisions } from "./revisions.ts";
 export type { Route, Routes } from "./routes.ts";
-export { describeShard, isUserChange, revisionFloorWire, type Shards } from "./shards.ts";
+export {
+  describeShard,
+  isUserChange,
+  rangeGapWire,
+  revisionFloorWire,
+  type RangeGap,
+  type Shards,
+} from "./shards.ts";
 export { statusOf } from "./status.ts";
 export { planTidy } from "./tidy.ts";
 export { shardStateKey } from "./shard-commands.ts";

@@ -15,7 +15,14 @@ import {
   strings,
   type MessageValue,
 } from "@pyralog/chain/codec";
-import { ClusterError, endless, isReadOnly, touchedKeys, type KeyRange } from "#cluster/mvcc";
+import {
+  ClusterError,
+  endless,
+  gapEnd,
+  isReadOnly,
+  touchedKeys,
+  type KeyRange,
+} from "#cluster/mvcc";
 import {
   describeRange,
   isOverlapping,
@@ -30,6 +37,15 @@ export const revisionFloorWire = message("pyralog.cluster.RevisionFloor", {
   prefix: bytes(1),
   revision: safeUint64(2),
 });
+
+/** The revisions between `after` and `before`, which a restore has dropped for these keys. */
+export const rangeGapWire = message("pyralog.cluster.RangeGap", {
+  from: string(1),
+  to: string(2),
+  after: safeUint64(3),
+  before: safeUint64(4),
+});
+export type RangeGap = MessageValue<typeof rangeGapWire>;
 
 export const shardStateWire = message("pyralog.cluster.ShardState", {
   self: string(1),
@@ -53,6 +69,8 @@ export const shardStateWire = message("pyralog.cluster.ShardState", {
   ownUntil: safeUint64(9),
   /** The keys at which the shard changed then, and so the meaning of those revisions. */
   ownBorders: strings(10),
+  /** The gaps of ranges that have moved here from a restored shard. */
+  gaps: repeated(11, rangeGapWire),
   /** The moving range is the target's: the source has released it, or the target serves it. */
   isHandedOver: bool(20),
   /** The source refuses writes to the moving range for a moment. */
@@ -225,6 +243,10 @@ export class Shards {
     return ownBorders.some((key) => from < key && key < to) ? ownUntil : 0;
   }
 
+  gapsIn(range: KeyRange): readonly RangeGap[] {
+    return this.#state.gaps.filter((gap) => isOverlapping(gap, range));
+  }
+
   /** Refuses ranges that this shard owns by the map, but whose keys it never received. */
   checkReceived(ranges: Iterable<KeyRange>): ClusterError | undefined {
     const { missing, self } = this.#state;
@@ -250,7 +272,10 @@ export class Shards {
     for (const read of [range, ...operationsOf(txn).map((one) => one.requestRange)]) {
       if (read === undefined || read.revision <= 0n) continue;
       const isOld = [...touchedKeys({ range: read })].some(
-        (one) => read.revision <= this.floorOf(one) || read.revision < this.commonFrom(one),
+        (one) =>
+          read.revision <= this.floorOf(one) ||
+          read.revision < this.commonFrom(one) ||
+          gapEnd(this.gapsIn(one), Number(read.revision)) !== undefined,
       );
       if (isOld) return new ClusterError("REVISION_COMPACTED");
     }

@@ -23,6 +23,7 @@ export interface ShardHost extends Host {
   readonly reads: SnapshotReads;
   /** The state of cross-cluster transactions. */
   readonly across: Pick<Host, "lockOf"> & {
+    isVoting(id: bigint): boolean;
     vote(vote: ChainVote): void;
     applied(id: bigint): void;
     /** Deletes the keys of ended leases that are no longer locked, in a revision of its own. */

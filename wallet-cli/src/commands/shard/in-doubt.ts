@@ -8,6 +8,8 @@ type PartInDoubt = {
   readonly decider: string;
   readonly state: "waiting" | "aborted";
   readonly revision: number;
+  /** The cross-cluster transaction that a restore has left the keys out of. */
+  readonly transaction: string | null;
   readonly keys: readonly { readonly key: string; readonly rangeEnd: string }[];
 };
 
@@ -16,18 +18,26 @@ export function partsInDoubt(
   nameOf: (id: string) => string,
 ): readonly PartInDoubt[] {
   return loads.flatMap(({ shard, inDoubt }) =>
-    inDoubt.map(({ decider, isAborted, revision, keys }) => ({
+    inDoubt.map(({ decider, isAborted, revision, keys, crossClusterId }) => ({
       shard: nameOf(shard),
       decider: nameOf(decider),
       state: isAborted ? "aborted" : "waiting",
       revision,
+      transaction: crossClusterId === 0n ? null : `${crossClusterId}`,
       keys: keys.map(({ key, rangeEnd }) => ({ key: shown(key), rangeEnd: shown(rangeEnd) })),
     })),
   );
 }
 
-export function textFromPart({ shard, decider, state, revision, keys }: PartInDoubt): string {
+export function textFromPart(doubt: PartInDoubt): string {
+  const { shard, decider, state, revision, transaction, keys } = doubt;
   const names = keys.map(({ key, rangeEnd }) => (rangeEnd === "" ? key : `${key}..${rangeEnd}`));
+  if (transaction !== null) {
+    return plain(
+      `After a restore, ${shard} may lack writes of the cross-cluster transaction ${transaction}. ` +
+        `If \`pyralog data outcome ${transaction}\` says committed, check: ${names.join(" ")}`,
+    );
+  }
   const part = `its part of a transaction from revision ${revision}`;
   return plain(
     state === "waiting"

@@ -21,7 +21,7 @@ import { Grants } from "./grants.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import type { Evaluation } from "./check-part.ts";
 import { boundVote, evaluatePart, judgePart, keysHeldBy, no, outdatedBy } from "./judge-part.ts";
-import type { Judge } from "./judge-part.ts";
+import { accepted, type Judge } from "./judge-part.ts";
 import { decision, preparedPartWire, stage, type PreparedPart } from "./prepared-part.ts";
 
 const heightName = "across/height";
@@ -138,11 +138,14 @@ export class CrossClusterState {
     return undefined;
   }
 
+  isVoting(id: bigint): boolean {
+    return this.#prepared.get(id)?.stage === stage.voting;
+  }
+
   /** Takes what the shards found for a part. */
   vote({ id, ...evaluation }: ChainVote): void {
     const prepared = this.#prepared.get(id);
-    if (prepared?.stage !== stage.voting) return;
-    this.#vote(prepared, evaluation);
+    if (prepared?.stage === stage.voting) this.#vote(prepared, evaluation);
   }
 
   #vote(prepared: PreparedPart, evaluation: Evaluation | undefined): void {
@@ -287,7 +290,7 @@ export class CrossClusterState {
     if (prepared.isYes !== isYes) this.#holds.free(id);
     if (!prepared.isYes && isYes) this.#hold(prepared.part);
     const reached = prepared.stage === stage.voting ? stage.voted : prepared.stage;
-    this.#save({ ...prepared, isYes, isAnswered: true, stage: reached });
+    this.#save({ ...accepted(this.#judge, prepared), isYes, stage: reached });
   }
 
   /** A vote to abort decides the outcome; only after a vote to commit is it unknown. */
@@ -319,7 +322,7 @@ export class CrossClusterState {
     if (!outcome.isCommitted || !this.#mustDefer(prepared)) return this.#finish(outcome);
     // The vote may be in a skipped block.
     if (!prepared.isYes) this.#hold(prepared.part);
-    this.#save({ ...prepared, isYes: true, isAnswered: true, decision: decision.committed });
+    this.#save({ ...accepted(this.#judge, prepared), decision: decision.committed });
   }
 
   /** Whether a commit cannot be applied yet, or would overtake one that may precede it. */
@@ -343,13 +346,8 @@ export class CrossClusterState {
       // A restored root has lost the hold that makes it write its own keys.
       const { revision } = this.#keyspace.versions;
       this.#shardHolds().set({ id, revision, ranges: lockedRanges(prepared.part) });
-      const settled = { isYes: true, isAnswered: true, decision: decision.pending };
-      return this.#save({
-        ...prepared,
-        ...settled,
-        stage: stage.committing,
-        committingAt: revision,
-      });
+      const begun = { decision: decision.pending, stage: stage.committing, committingAt: revision };
+      return this.#save({ ...accepted(this.#judge, prepared), ...begun });
     }
     if (this.#external === undefined) carryOut(this.#keyspace, txn);
     else this.#external.carryOut(txn);

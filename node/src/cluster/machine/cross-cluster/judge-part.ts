@@ -72,12 +72,21 @@ export function evaluatePart(
 }
 
 /** The chain already has this cluster's vote, which is adopted without a new check. */
-export function boundVote({ keyspace, isUnified }: Judge, { txn, bound }: etcd.ChainPart): Found {
+export function boundVote(judge: Judge, { txn, bound }: etcd.ChainPart): Found {
   const isYes = bound === etcd.boundAnswer.yes;
   const ranges = isYes && txn !== undefined ? heldRanges(txn) : [];
-  // The vote came after the backup that this cluster was restored from.
-  const heldAt = isUnified() ? (keyspace.versions.gaps.at(-1)?.after ?? 0) : 0;
-  return { ...no(""), isYes, keysHeld: keysIn(keyspace, ranges), heldAt };
+  return { ...no(""), isYes, keysHeld: keysIn(judge.keyspace, ranges), heldAt: restoredAt(judge) };
+}
+
+/** The part once the chain has a vote to commit it, which may be from before a restore. */
+export function accepted(judge: Judge, prepared: PreparedPart): PreparedPart {
+  const heldAt = prepared.isYes ? prepared.heldAt : restoredAt(judge);
+  return { ...prepared, isYes: true, isAnswered: true, heldAt };
+}
+
+/** A vote that this cluster does not remember came after the backup that it was restored from. */
+function restoredAt({ keyspace, isUnified }: Judge): number {
+  return isUnified() ? (keyspace.versions.gaps.at(-1)?.after ?? 0) : 0;
 }
 
 /** The parts whose keys the shards may have checked before this committed one writes them. */

@@ -21,6 +21,7 @@ import {
   type KeyRange,
   type TableState,
 } from "#cluster/mvcc";
+import type { RangeGap } from "#cluster/replicas";
 
 export type TableEntry = readonly [key: Uint8Array, value: Uint8Array];
 
@@ -109,8 +110,17 @@ export class MergedTable {
   }
 
   /** Call for each shard. Its revisions below `ownUntil` have no order among the others'. */
-  include({ state, ownUntil }: { readonly state: Uint8Array; readonly ownUntil: number }): void {
-    const { compactRevision, gaps = [] } = decodeState(state);
+  include({
+    state,
+    ownUntil,
+    gaps: moved,
+  }: {
+    readonly state: Uint8Array;
+    readonly ownUntil: number;
+    readonly gaps: readonly RangeGap[];
+  }): void {
+    const { compactRevision, gaps: own = [] } = decodeState(state);
+    const gaps = [...own, ...moved];
     this.#compactRevision = Math.max(
       this.#compactRevision,
       compactRevision,

@@ -3,18 +3,28 @@
  * checks it and locks its keys, before the cluster votes. The second writes, once the chain has
  * committed it.
  */
-import { latin1FromBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import {
+  emptyBytes,
+  equalBytes,
+  latin1FromBytes,
+  ok,
+  refused,
+  type Result,
+  type Work,
+} from "@pyralog/chain/base";
 import { bytes, message, safeUint64, uint64, type etcd } from "@pyralog/chain/codec";
 import {
   ClusterError,
+  endless,
   keyRange,
   storedRules,
   touchedKeys,
   writtenRanges,
+  type KeyRange,
   type Place,
 } from "#cluster/mvcc";
 import type { ShardHost } from "../shard-part.ts";
-import type { ChainHolds } from "./chain-holds.ts";
+import type { ChainHold, ChainHolds } from "./chain-holds.ts";
 import type { Decision } from "./messages.ts";
 import type { Locks } from "./part.ts";
 import { verdictWire } from "./txn-messages.ts";
@@ -31,6 +41,8 @@ export const chainPartWire = message("pyralog.shards.ChainPart", {
 interface ChainHost {
   readonly host: ShardHost;
   readonly holds: ChainHolds;
+  /** Keeps, for the operator, the keys that a transaction has not written. */
+  readonly leftOut: (part: ChainHold) => void;
 }
 
 /**
@@ -44,21 +56,29 @@ class ChainPart extends TxnPart {
   protected readonly id: bigint;
   protected readonly heldAt: number;
   protected readonly holds: ChainHolds;
+  protected readonly leftOut: ChainHost["leftOut"];
 
-  constructor({ host, holds }: ChainHost, body: Uint8Array) {
+  constructor({ host, holds, leftOut }: ChainHost, body: Uint8Array) {
     const { id, txn, heldAt } = chainPartWire.decode(body, storedRules);
     super(host, txn);
     this.id = id;
     this.heldAt = heldAt;
     this.holds = holds;
+    this.leftOut = leftOut;
   }
 }
 
-/** Its response is that of the transaction, had its writes no effect. */
+/** Its response is that of the transaction, had its writes no effect. The root decides it. */
 export class HoldPart extends ChainPart {
   override locks(): Locks {
     const { reads, writes } = super.locks();
     return { reads: [...reads, ...writes], writes: [] };
+  }
+
+  /** After the vote the part may have been written, and a new hold would let it be again. */
+  override decide(votes: readonly Uint8Array[]): Result<Uint8Array, ClusterError> {
+    const isLate = !this.host.across.isVoting(this.id);
+    return isLate ? refused(new ClusterError("LEADER_CHANGED")) : super.decide(votes);
   }
 
   override *commit({ revision, verdict }: Decision): Work<void> {
@@ -92,11 +112,15 @@ export class ApplyPart extends ChainPart {
   }
 
   override *commit(decision: Decision): Work<void> {
-    const { id, heldAt, holds } = this;
-    const { versions } = this.host.keyspace;
-    const isRestored = heldAt > 0 && versions.gaps.some(({ before }) => before > heldAt);
+    const { id, holds } = this;
+    const { revision } = decision;
+    const isRestored = this.#isRestored({ from: "", to: endless });
     if (isRestored || holds.get(id) !== undefined) yield* super.commit(decision);
-    if (isRestored && versions.hasChanges) holds.keepMadeUp({ id, revision: decision.revision });
+    if (isRestored && this.host.keyspace.versions.hasChanges) holds.keepMadeUp({ id, revision });
+    if (isRestored && holds.get(id) === undefined) {
+      const ranges = this.txn.success.flatMap((operation) => this.#missedBy(operation));
+      if (ranges.length > 0) this.leftOut({ id, revision, ranges });
+    }
     holds.delete(id);
   }
 
@@ -104,8 +128,29 @@ export class ApplyPart extends ChainPart {
     if (!super.isWritable(key, place)) return false;
     const { id, heldAt, holds } = this;
     if (holds.get(id) !== undefined) return true;
+    if (!this.#isRestored({ from: key, to: `${key}\0` })) return false;
     const written = this.host.keyspace.versions.history(key)?.newest?.main ?? 0;
     return written <= heldAt || written === place.main || (holds.madeUpAt(written) ?? id) < id;
+  }
+
+  /** Whether this shard, or one that had some of the keys, was restored since the vote. */
+  #isRestored(range: KeyRange): boolean {
+    const { keyspace, replicas } = this.host;
+    const gaps = [...keyspace.versions.gaps, ...replicas.routes.shards.gapsIn(range)];
+    return this.heldAt > 0 && gaps.some(({ before }) => before > this.heldAt);
+  }
+
+  /** The operation's keys, if a restore has left them different from what it writes. */
+  #missedBy({ requestPut, requestDeleteRange }: etcd.RequestOp): readonly KeyRange[] {
+    const { versions } = this.host.keyspace;
+    const written = requestPut ? { ...requestPut, rangeEnd: emptyBytes } : requestDeleteRange;
+    const range = written && keyRange(written.key, written.rangeEnd);
+    if (range === undefined || !this.#isRestored(range)) return [];
+    if (requestPut === undefined) return versions.count(range) === 0 ? [] : [range];
+    const row = versions.history(range.from)?.rowBefore({ main: Infinity, sub: 0 });
+    if (row === undefined) return [range];
+    const { value } = versions.read({ row });
+    return requestPut.ignoreValue || equalBytes(value, requestPut.value) ? [] : [range];
   }
 
   /** The chain has decided, so nothing is refused. */

@@ -11,7 +11,7 @@ import {
 } from "#cluster/mvcc";
 import { describePrefix, replicaLimits, type Shards } from "#cluster/replicas";
 import type { ShardHost, ShardPart } from "../shard-part.ts";
-import { ChainHolds } from "./chain-holds.ts";
+import { ChainHolds, type ChainHold } from "./chain-holds.ts";
 import { ApplyPart, HoldPart } from "./chain-parts.ts";
 import { Decisions } from "./decisions.ts";
 import { commitLimits } from "./limits.ts";
@@ -50,8 +50,9 @@ export class Commits implements ShardPart {
     this.register(partKind.txn, (body) => new TxnPart(host, body));
     const holds = new ChainHolds(host.store);
     this.holds = holds;
-    this.register(partKind.hold, (body) => new HoldPart({ host, holds }, body));
-    this.register(partKind.apply, (body) => new ApplyPart({ host, holds }, body));
+    const chain = { host, holds, leftOut: (part: ChainHold) => this.#keepLeftOut(part) };
+    this.register(partKind.hold, (body) => new HoldPart(chain, body));
+    this.register(partKind.apply, (body) => new ApplyPart(chain, body));
   }
 
   /** Adds a kind of part. Call it while the machine is constructed. */
@@ -177,15 +178,15 @@ export class Commits implements ShardPart {
       this.holds.delete(id);
       // The writes may have been made after the backup that this shard was restored from.
       const isRestored = keyspace.versions.gaps.some(({ after }) => after >= revision);
-      if (!isRestored || this.#shards.isRoot) continue;
-      const root = this.#shards.state.map.shards[0]?.id ?? "";
-      this.prepared.keepLost(root, {
-        reservation: revision,
-        writes: ranges,
-        lostAtMs: this.#nowMs,
-      });
+      if (isRestored && !this.#shards.isRoot) this.#keepLeftOut({ id, revision, ranges });
     }
     if (chainEnded.length > 0) across.deleteUnleased();
+  }
+
+  #keepLeftOut({ id: crossClusterId, revision: reservation, ranges: writes }: ChainHold): void {
+    if (this.prepared.lost().some((one) => one.crossClusterId === crossClusterId)) return;
+    const root = this.#shards.state.map.shards[0]?.id ?? "";
+    this.prepared.keepLost(root, { reservation, writes, crossClusterId, lostAtMs: this.#nowMs });
   }
 
   *#prepare(prepare: Prepare): Work<Result<Vote, ClusterError>> {
@@ -208,6 +209,7 @@ export class Commits implements ShardPart {
       reservation: versions.next,
       vote: vote.value,
       lostAtMs: 0,
+      crossClusterId: 0n,
       ...locks,
     };
     this.prepared.add(prepared);

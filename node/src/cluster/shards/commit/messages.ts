@@ -119,5 +119,7 @@ export const preparedWire = message("pyralog.shards.Prepared", {
   vote: bytes(5),
   /** When the part was aborted without a decision, if it was. */
   lostAtMs: safeUint64(6),
+  /** For keys that a restored shard left out of a cross-cluster transaction: its id. */
+  crossClusterId: uint64(7),
 });
 export type Prepared = MessageValue<typeof preparedWire>;

@@ -95,8 +95,9 @@ export class PreparedParts {
 
   keepLost(
     decider: string,
-    { reservation, writes, lostAtMs }: Pick<Prepared, "reservation" | "writes" | "lostAtMs">,
+    part: Pick<Prepared, "reservation" | "writes" | "lostAtMs" | "crossClusterId">,
   ): void {
+    const { reservation, writes, lostAtMs, crossClusterId } = part;
     const { lostPartsMax, listedRangesMax } = commitLimits;
     const empty = preparedWire.empty();
     const encoded = preparedWire.encode({
@@ -104,7 +105,9 @@ export class PreparedParts {
       prepare: { ...empty.prepare, decider },
       reservation,
       lostAtMs,
-      writes: writes.slice(0, listedRangesMax),
+      crossClusterId,
+      // The chain limits the size of its parts.
+      writes: crossClusterId > 0n ? writes : writes.slice(0, listedRangesMax),
     });
     this.#store.set(lostFolder + nameOf(reservation), encoded.slice());
     for (const [name] of this.#store.scan(lostFolder).slice(0, -lostPartsMax)) {

@@ -67,7 +67,7 @@ export class SplitTxn {
 
   /** Whether the client's response has anything from the shard; without a decision, if it may. */
   needsResponse(shard: string, decision?: Decision): boolean {
-    const { pieces } = this.#partOf(shard);
+    const pieces = this.parts.get(shard)?.pieces ?? [];
     const asking = pieces.filter(({ operation }) => operation.requestPut?.prevKv !== false);
     if (asking.length === 0 || decision === undefined) return asking.length > 0;
     const taken = new Set(verdictWire.decode(decision.verdict, storedRules).branches);

@@ -14,7 +14,7 @@ import {
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { leaseRecordWire } from "../leases/messages.ts";
-import { revisionFloorWire } from "#cluster/replicas";
+import { rangeGapWire, revisionFloorWire } from "#cluster/replicas";
 
 /**
  * The next version to copy. The versions from before the move come first, in the order of their
@@ -40,6 +40,7 @@ const historyWire = message("pyralog.cluster.MovedHistory", {
   /** Left by earlier moves that did not keep the history. */
   floors: repeated(4, revisionFloorWire),
   ownBorders: strings(5),
+  gaps: repeated(6, rangeGapWire),
 });
 export type MovedHistory = MessageValue<typeof historyWire>;
 

@@ -21,6 +21,7 @@ import {
   rangeFromSpan,
   rangeOfPrefix,
   spanFromRange,
+  type RangeGap,
   type Shards,
 } from "#cluster/replicas";
 import type { BulkMarks } from "../bulk/bulk-marks.ts";
@@ -175,7 +176,16 @@ export class Moves implements ShardPart {
   #historyOf(range: KeyRange): MovedHistory {
     const { revision, compactRevision } = this.#versions;
     const { ownUntil, ownBorders, floors } = this.#shards.state;
+    const gaps = [
+      ...this.#versions.gaps.map((gap) => ({ ...gap, ...range })),
+      ...this.#shards.gapsIn(range),
+    ];
     return {
+      gaps: gaps.map((gap) => ({
+        ...gap,
+        from: gap.from > range.from ? gap.from : range.from,
+        to: gap.to < range.to ? gap.to : range.to,
+      })),
       revision,
       compactRevision: Math.max(0, compactRevision),
       ownUntil,
@@ -229,11 +239,29 @@ export class Moves implements ShardPart {
       (one, other) => one.revision - other.revision,
     );
     this.#host.replicas.changeShard({
+      gaps: this.#gapsWith(transfer),
       ownUntil: Math.max(state.ownUntil, ownUntil),
       ownBorders: [...new Set([...state.ownBorders, ...ownBorders])],
       floors: [...new Map(all.map((floor) => [latin1FromBytes(floor.prefix), floor])).values()],
     });
     return this.#handOver();
+  }
+
+  /** Leaves out gaps that are compacted, this shard's own, or of ranges that have left. */
+  #gapsWith({ history }: Transfer): readonly RangeGap[] {
+    const { compactRevision, gaps: own } = this.#versions;
+    const { gaps, self } = this.#shards.state;
+    const kept = gaps.filter((gap) =>
+      this.#shards.piecesOf(gap).some(({ shard }) => shard.id === self),
+    );
+    const all = [...kept, ...history.gaps].filter(
+      ({ after, before }) =>
+        before > compactRevision &&
+        !own.some((gap) => gap.after === after && gap.before === before),
+    );
+    return [
+      ...new Map(all.map((gap) => [JSON.stringify([gap.from, gap.to, gap.before]), gap])).values(),
+    ];
   }
 
   #handOver(): undefined {

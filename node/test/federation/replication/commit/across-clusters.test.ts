@@ -1,61 +1,16 @@
 import assert from "node:assert/strict";
 import { etcd } from "@pyralog/chain/codec";
-import { restoredNote, stage } from "#cluster/machine";
-import { encodeState, stateKey } from "#cluster/mvcc";
+import { stage } from "#cluster/machine";
 import { commitCommandWire } from "#cluster/shards";
 import {
   aGrantOf,
-  aHeight,
   anOutcome,
   aPart,
   isEqual,
 } from "../../../cluster/machine/cross-cluster/a-height.ts";
 import { keyOf, recordOf } from "../a-federation.ts";
-import { administer, del, get, put, threeShards } from "./three-shards.ts";
-
-/** The root, with a, b and d on three shards. The test plays the chain. */
-function chained(test) {
-  return threeShards(async (federation) => {
-    const { c0, sites, until } = federation;
-    await c0.backend.propose(aGrantOf("/p/"));
-    for (const record of ["a=1", "b=1", "d=1"]) await c0.put(record);
-    let height = 0;
-    const block = (events) => c0.backend.propose(aHeight(++height, events));
-    const { across } = c0.backend.machine;
-    const partOf = (id) => across.waiting().find(({ part }) => part.id === BigInt(id));
-    const vote = async (id, txn) => {
-      await block({ parts: [aPart(id, txn)] });
-      await until(() => partOf(id).stage !== stage.voting);
-      return partOf(id).isYes ? "yes" : partOf(id).reason;
-    };
-    const ended = () =>
-      until(
-        () =>
-          across.waiting().length === 0 &&
-          sites.every(({ backend }) => backend.machine.shards.commits.holds.isEmpty),
-      );
-    const values = async (...names) =>
-      (await Promise.all(names.map((one) => c0.get(one)))).map(recordOf);
-    await test(Object.assign(federation, { block, partOf, vote, ended, values }));
-  });
-}
-
-/** What a restore does to a shard whose backup had that revision, and no holds. */
-function restore({ backend: { machine } }, after) {
-  const { holds } = machine.shards.commits;
-  for (const id of holds.ids) holds.delete(id);
-  const before = machine.revision + 1_000_000;
-  const state = { appliedIndex: machine.appliedIndex, cleanedRevision: -1 };
-  const gaps = [{ after, before }];
-  machine.load([stateKey, encodeState({ ...state, revision: before, compactRevision: -1, gaps })]);
-}
-
-function restoreRoot({ backend: { machine } }) {
-  machine.load([restoredNote.key, restoredNote.value]);
-  machine.across.loaded();
-}
-
-const transfer = { compare: [isEqual("/p/b", "1")], success: [put("a=2"), put("b=2"), put("d=2")] };
+import { chained, restore, restoreRoot, transfer } from "./chained.ts";
+import { administer, del, get, put } from "./three-shards.ts";
 
 describe("a cross-cluster transaction on several shards", () => {
   it(
@@ -177,11 +132,12 @@ describe("a cross-cluster transaction on several shards", () => {
 
   it(
     "deletes a locked key whose lease has ended",
-    chained(async ({ c1, block, vote, ended }) => {
+    chained(async ({ c1, block, vote, ended, until }) => {
       const leaseGrant = { id: 7n, ttl: 600n };
       await c1.backend.propose({ leaseGrant });
       await c1.putWith(put("b=1", { lease: 7n }).requestPut);
       await vote(1, { compare: transfer.compare, success: [put("d=2")] });
+      await until(() => !c1.backend.machine.shards.commits.holds.isEmpty);
       await c1.backend.propose({ leaseRevoke: { id: 7n } });
       assert.equal((await c1.range({ key: keyOf("b") })).count, 1n);
       await block({ outcomes: [anOutcome(1, true)] });

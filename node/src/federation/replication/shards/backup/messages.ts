@@ -9,6 +9,7 @@ import {
   string,
   type MessageValue,
 } from "@pyralog/chain/codec";
+import { rangeGapWire } from "#cluster/replicas";
 
 /** With neither a stream nor anything to open, it asks for the shard's revision. */
 export const pageRequestWire = message("pyralog.federation.v1.TablePageRequest", {
@@ -33,5 +34,6 @@ export const pageWire = message("pyralog.federation.v1.TablePage", {
   ),
   ownUntil: safeUint64(6),
   revision: safeUint64(7),
+  gaps: repeated(8, rangeGapWire),
 });
 export type Page = MessageValue<typeof pageWire>;

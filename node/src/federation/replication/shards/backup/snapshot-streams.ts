@@ -10,7 +10,7 @@ interface Source {
   next: IteratorResult<TableEntry, void>;
   /** Undefined for the root's other entries. */
   readonly share: ShardShare | undefined;
-  readonly facts: Pick<Page, "owned" | "ownUntil">;
+  readonly facts: Pick<Page, "owned" | "ownUntil" | "gaps">;
 }
 
 interface Stream {
@@ -99,8 +99,9 @@ export class SnapshotStreams {
   #facts(): Source["facts"] {
     const { shards } = this.#links;
     const own = shards.piecesOf(everything).filter(({ shard }) => shard.id === shards.state.self);
-    const { ownUntil, floors } = shards.state;
+    const { ownUntil, floors, gaps } = shards.state;
     return {
+      gaps,
       owned: own.map(({ range }) => range),
       // The merged table has no floors.
       ownUntil: Math.max(ownUntil, ...floors.map(({ revision }) => revision + 1)),

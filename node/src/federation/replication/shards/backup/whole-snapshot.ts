@@ -46,7 +46,7 @@ async function open(links: ShardLinks, readers: Reader[]): Promise<Opened> {
   const table = new MergedTable(stateIn(root.page));
   links.parts.clock.observe(table.revision);
   const shares = await Promise.all(shards.map((shard) => start(shard, table.revision)));
-  for (const { page } of shares) table.include({ state: stateIn(page), ownUntil: page.ownUntil });
+  for (const { page } of shares) table.include({ ...page, state: stateIn(page) });
   const isWhole = isWholeKeySpace(shares.flatMap(({ page }) => page.owned));
   if (!isWhole || table.isCompacted) throw new ClusterError("REPLICA_MOVING");
   return { table, root, shares };

@@ -14,7 +14,7 @@ export interface Plan {
   /** By shard id. */
   readonly parts: ReadonlyMap<string, PartBody>;
   /** One of those shards; by default the cheapest. */
-  readonly decider?: string;
+  readonly decider?: string | undefined;
   /** Whether the shard's response is needed; without a decision, whether it may be. */
   readonly needsResponse?: (shard: string, decision?: Decision) => boolean;
 }

@@ -89,7 +89,8 @@ export class ChainDriver {
     const { across } = member.machine;
     // A restored root has yet to meet the transactions after its backup.
     if (across.isBehind) throw new ClusterError("CHAIN_BEHIND");
-    const open = across.waiting().filter((one) => one.isYes || one.stage === stage.voting);
+    // A vote to commit from before a restore may reach the chain ahead of a vote to abort.
+    const open = across.waiting().filter((one) => one.isYes || !one.isAnswered);
     const known = new Set(open.map(({ part }) => part.id));
     return endedWire.encode({ ids: ids.filter((id) => !known.has(id)) });
   }
@@ -182,7 +183,9 @@ export class ChainDriver {
       body: chainPartWire.encode({ id, heldAt, txn: body }),
     });
     const given = { links: this.#links, coordinator: this.#coordinator };
-    return (await commitTxn(given, { txn, partOf })).response;
+    // The root's log orders a hold before the vote, whichever leader asks for it.
+    const decider = kind === partKind.hold ? this.#links.shards.state.self : undefined;
+    return (await commitTxn(given, { txn, partOf, decider })).response;
   }
 
   async #command(command: Partial<CommitCommand>): Promise<void> {

@@ -7,12 +7,14 @@ interface Asked {
   readonly txn: etcd.TxnRequest;
   /** Makes a shard's part from its encoded `TxnPart`. */
   readonly partOf: (body: Uint8Array) => PartBody;
+  /** The id of a shard that decides, even if it has none of the keys. */
+  readonly decider?: string | undefined;
 }
 
 /** Commits an etcd transaction on the shards of its keys. @throws as `Coordinator.run` */
 export async function commitTxn(
   { links, coordinator }: { readonly links: ShardLinks; readonly coordinator: Coordinator },
-  { txn, partOf }: Asked,
+  { txn, partOf, decider }: Asked,
 ): Promise<{ readonly response: etcd.TxnResponse; readonly revision: number }> {
   const { plan, decision, responses } = await coordinator.run(async () => {
     const split = new SplitTxn((range) => links.shards.piecesOf(range));
@@ -22,7 +24,10 @@ export async function commitTxn(
     for (const [shard, { compares, pieces }] of split.parts) {
       parts.set(shard, partOf(txnPartWire.encode({ compares, pieces, parents })));
     }
-    return { split, parts, needsResponse: split.needsResponse.bind(split) };
+    if (decider !== undefined && !parts.has(decider)) {
+      parts.set(decider, partOf(txnPartWire.encode({ compares: [], pieces: [], parents })));
+    }
+    return { split, parts, decider, needsResponse: split.needsResponse.bind(split) };
   });
   const response = await links.parts.inSlices(plan.split.join(decision, responses));
   return { response, revision: decision.revision };

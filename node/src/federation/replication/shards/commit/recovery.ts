@@ -39,9 +39,10 @@ export class Recovery {
       revision: part.reservation,
       keys: part.writes
         .filter(({ from }) => from < endless)
-        .slice(0, listedRangesMax)
+        .slice(0, part.lostAtMs > 0 ? undefined : listedRangesMax)
         .map(keysOfRange),
       isAborted: part.lostAtMs > 0,
+      crossClusterId: part.crossClusterId,
     }));
   }
 

@@ -1,6 +1,6 @@
 /** The events of a range that this shard serves, until it hands the range over. */
 import { etcd } from "@pyralog/chain/codec";
-import { ClusterError, keysOfRange, type KeyRange, type Watcher } from "#cluster/mvcc";
+import { ClusterError, gapEnd, keysOfRange, type KeyRange, type Watcher } from "#cluster/mvcc";
 import { linkLimits } from "../../limits.ts";
 import { isExpected } from "../../parts.ts";
 import { fedEvents, type FedEvent, type Feed, type FeedOptions } from "./feed.ts";
@@ -30,7 +30,8 @@ export class LocalFeed implements Feed {
     if (this.error?.code === "REPLICA_MOVING")
       own.parts.given.timers.after(linkLimits.retryMs, wake);
     const { shards } = own.parts.replicas.routes;
-    const floor = Math.max(shards.floorOf(range), shards.commonFrom(range));
+    const resumed = gapEnd(shards.gapsIn(range), position) ?? 0;
+    const floor = Math.max(shards.floorOf(range), shards.commonFrom(range), resumed - 1);
     if (this.error === undefined && position <= floor) this.compactRevision = floor + 1;
     if (this.error !== undefined || this.compactRevision > 0) return;
     const { filters, prevKv } = request;

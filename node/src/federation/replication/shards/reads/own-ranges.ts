@@ -36,9 +36,10 @@ export class OwnRanges {
   refusalOf(range: KeyRange, revision = 0n): ClusterError | undefined {
     const { routes } = this.parts.replicas;
     if (!routes.shards.owns(range)) return new ClusterError("REPLICA_MOVING");
-    const { missing, floors, ownUntil } = routes.shards.state;
+    const { missing, floors, gaps, ownUntil } = routes.shards.state;
     const isOld = revision > 0n && revision < ownUntil;
-    if (!isOld && routes.all.length + missing.length + floors.length === 0) return undefined;
+    const rules = routes.all.length + missing.length + floors.length + gaps.length;
+    if (!isOld && rules === 0) return undefined;
     return routes.checkLocal({ range: { ...requestOf(range), revision } }, "read");
   }
 
