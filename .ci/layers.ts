@@ -34,7 +34,7 @@ export const layers: readonly (readonly string[])[] = [
     "circuits/stark",
   ],
   ["chain/proto-json", "circuits/accounts", "circuits/commitments", "circuits/verification-key"],
-  ["circuits/verifier", "circuits/prover"],
+  ["circuits/verifier", "circuits/prover", "governance/grants"],
   ["circuits/ceremony", "circuits/private-state"],
   ["circuits/proof-keys", "circuits/compute"],
   ["circuits/private-contracts"],

@@ -104,6 +104,7 @@ export class Environment {
         coins: keepers.coins,
         crypto,
         feeCollector: moduleAddress(composition.feeCollector),
+        useFeeGrant: modules.find(({ useFeeGrant }) => useFeeGrant !== undefined)?.useFeeGrant,
         chainGasPrices: [chainGasPrice],
         gasPrices,
         pricesOfPool,

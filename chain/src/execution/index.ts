@@ -82,13 +82,15 @@ export {
   type Upgrade,
   type UpgradeKeeper,
 } from "./module/upgrades.ts";
-export type { AdmissionTerms, BlockFacts, Context } from "./module/context.ts";
+export { announce } from "./module/handler-context.ts";
+export type { AdmissionTerms, BlockFacts, BoundMessage, Context } from "./module/context.ts";
 export {
   defineMessage,
   defineQuery,
   defineWalkingQuery,
   type BlockContext,
   type GenesisContext,
+  type GrantedFee,
   type Invariant,
   type MessageType,
   type Module,

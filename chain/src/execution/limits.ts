@@ -4,7 +4,10 @@ import { assert } from "#base";
 export const limits = {
   /** The limit in a block. The mempool's `max_tx_bytes` is smaller. */
   txBytesMax: 1_048_576,
+  /** Nested messages count too. */
   messagesMax: 1000,
+  /** How many `MsgExec` may enclose a message. */
+  nestingMax: 3,
   signersMax: 64,
   /** The protobuf nesting depth of the transaction and of each of its parts. */
   depthMax: 12,

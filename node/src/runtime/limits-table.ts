@@ -21,6 +21,7 @@ import {
   powerTotalMax,
   validatorsMax,
 } from "@pyralog/chain/types";
+import { grantLimits } from "@pyralog/governance/grants";
 import { rotationLimits } from "@pyralog/governance/staking";
 import { backupLimits } from "#backup";
 import { pacingLimits, quotaLimits } from "#cluster/drivers";
@@ -72,6 +73,7 @@ const defaults = {
   "chain/evidence": { ...evidenceLimits, relay: createRelayLimits() },
   "chain/execution": executionLimits,
   "chain/storage": dealLimits,
+  "governance/grants": grantLimits,
   "governance/staking": rotationLimits,
   genesis: consensusParamsDefault,
   "node/ports": { messageBytesMax },

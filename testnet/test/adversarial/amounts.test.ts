@@ -50,7 +50,7 @@ describe("sequences at their edges", () => {
     const [code, log] = refusalOf(chain, chain.send({ payer: bob.address }));
     assert.equal(code, 4, log);
     assert.equal(chain.balance(bob), funds);
-    assert.equal(refusalOf(chain, chain.send({ granter: bob.address }))[0], 18);
+    assert.equal(refusalOf(chain, chain.send({ granter: bob.address }))[0], 38);
   });
 });
 

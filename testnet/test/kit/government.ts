@@ -50,14 +50,15 @@ export const government: Module = {
       module: "rule",
       wire: govern,
       response: emptyResponseWire("rule.MsgGovernResponse"),
-      parse(wire, addresses) {
+      // oxlint-disable-next-line max-params -- the shape is `defineMessage`'s
+      parse(wire, addresses, bindNested) {
         const { typeUrl, value } = defined(wire.message, "there is something to decide");
         const type = defined(
           types.find((one) => one.typeUrl === typeUrl),
           "the message is known",
         );
         const sender = addresses.require(wire.sender, "sender");
-        return { sender, decided: type.bind(value, addresses) };
+        return { sender, decided: type.bind(value, addresses, bindNested) };
       },
       signers: ({ sender }) => [sender],
       execute(context, { decided }) {

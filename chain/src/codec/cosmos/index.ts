@@ -10,3 +10,5 @@ export * from "./staking.ts";
 export * from "./tx.ts";
 export * from "./tx-service.ts";
 export * from "./gov.ts";
+export * as authz from "./authz.ts";
+export * as feegrant from "./feegrant.ts";

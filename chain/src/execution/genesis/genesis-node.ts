@@ -60,6 +60,11 @@ export class GenesisNode {
     throw new GenesisError({ path: this.path, value: shown(this.#value), remedy });
   }
 
+  /** The value itself, for a parser that validates it. */
+  get json(): unknown {
+    return this.#value;
+  }
+
   get isAbsent(): boolean {
     return this.#value === undefined || this.#value === null;
   }

@@ -56,6 +56,8 @@ export interface BoundMessage {
   readonly signers: readonly Address[];
   /** The `module` attribute of the message's event. */
   readonly module: string;
+  /** The messages that it executes in turn, as `MsgExec` does. */
+  readonly nested: readonly BoundMessage[];
   /** The message in amino JSON, for signing; undefined if it has no amino form. */
   amino(bytes: Uint8Array): AminoValue | undefined;
   /**

@@ -80,6 +80,14 @@ export class Events {
     if (this.#list !== undefined) this.#list.length = mark;
   }
 
+  /** Adds attributes to every event since the mark. */
+  annotate(mark: number, more: Values): void {
+    for (const event of this.#list?.splice(mark) ?? []) {
+      if (event instanceof LazyEvent) this.emit(event.type, { ...event.values, ...more });
+      else this.#list?.push(event);
+    }
+  }
+
   /** Attribute names are written in code, never taken from users. */
   emit(type: string, values: Values): void {
     this.#list?.push(new LazyEvent({ type, values }, this.#phase));

@@ -9,6 +9,7 @@ import type { Addresses } from "./addresses.ts";
 import type { Coins } from "./coins.ts";
 import type { Events } from "./events.ts";
 import { blockRefusalFrom, refusalFrom } from "./failures.ts";
+import { limits } from "../limits.ts";
 import type { GasMeter } from "../state/gas.ts";
 import type { BlockFacts, BoundMessage, Context } from "./context.ts";
 import type { MessageType } from "./module.ts";
@@ -21,14 +22,52 @@ export interface MessageTypes {
   readonly messages: ReadonlyMap<string, MessageType>;
 }
 
+/** Binds one transaction's messages, and bounds the number and depth of those nested in them. */
+export function bindMessages(messages: readonly Any[], types: MessageTypes): BoundMessage[] {
+  const binding = { types, depth: 0, count: { bound: messages.length } };
+  return messages.map((message) => bindMessage(message, binding));
+}
+
+interface Binding {
+  readonly types: MessageTypes;
+  readonly depth: number;
+  /** Shared by all levels. */
+  readonly count: { bound: number };
+}
+
 /** @throws TxError `TX_DECODE` for an unknown type, or the type's stateless check's error. */
-export function bindMessage({ typeUrl, value }: Any, types: MessageTypes): BoundMessage {
+function bindMessage({ typeUrl, value }: Any, binding: Binding): BoundMessage {
+  const { types } = binding;
   const type = types.messages.get(typeUrl);
   if (type === undefined) {
     const detail = `unable to resolve type URL ${typeUrl.slice(0, 128)}`;
     throw new TxError(refusals.TX_DECODE, detail);
   }
-  return type.bind(value, types.addresses);
+  return type.bind(value, types.addresses, (nested) => bindNested(nested, binding));
+}
+
+function bindNested(message: Any, { types, depth, count }: Binding): BoundMessage {
+  if (depth === limits.nestingMax) {
+    throw new TxError(refusals.TX_DECODE, `messages nested more than ${limits.nestingMax} deep`);
+  }
+  if (++count.bound > limits.messagesMax) {
+    throw new TxError(refusals.TX_DECODE, `more than ${limits.messagesMax} messages`);
+  }
+  const bound = bindMessage(message, { types, depth: depth + 1, count });
+  if (bound.admit === undefined && bound.owed === undefined) return bound;
+  // Admission and proofs are checked only for a transaction's top-level messages.
+  const detail = `${bound.typeUrl.slice(0, 128)} can stand in a transaction only`;
+  throw new TxError(refusals.INVALID_REQUEST, detail);
+}
+
+/** Emits action, sender and module in one event, because searches match within one event. */
+export function announce(context: Context, message: BoundMessage): void {
+  const [sender] = message.signers;
+  context.events.emit("message", {
+    action: message.typeUrl,
+    sender: sender === undefined ? "" : context.block.addresses.text(sender),
+    module: message.module,
+  });
 }
 
 export interface HandlerSetup {
@@ -65,11 +104,7 @@ export class HandlerContext implements Context {
   }
 
   bind(message: Any): BoundMessage {
-    const bound = bindMessage(message, this.#setup.types);
-    if (bound.admit === undefined && bound.owed === undefined) return bound;
-    // Admission and proofs are checked only for a transaction's top-level messages.
-    const detail = `${bound.typeUrl.slice(0, 128)} can stand in a transaction only`;
-    throw new TxError(refusals.INVALID_REQUEST, detail);
+    return bindNested(message, { types: this.#setup.types, depth: 0, count: { bound: 0 } });
   }
 
   attempt<Value>(what: string, part: () => Value): Result<Value, TxError> {

@@ -8,6 +8,7 @@ import type { Message } from "#codec";
 import type { Work } from "#base";
 import type { Address, ConsensusParams, JsonObject, ValidatorUpdate } from "#types";
 import type { Addresses } from "./addresses.ts";
+import type { Coins } from "./coins.ts";
 import type { AminoValue } from "../tx/amino-json.ts";
 import type { GenesisNode } from "../genesis/genesis-node.ts";
 import type { ChainIdentity } from "./identity.ts";
@@ -35,8 +36,18 @@ type Wires = Readonly<Record<"request" | "response", Pick<Message<unknown>, "nam
 export interface MessageType {
   readonly typeUrl: string;
   readonly wires: Wires;
+  /** False if it needs admission or a proof, which only top-level messages get. */
+  readonly isNestable: boolean;
   /** @throws CodecError where the bytes are malformed, TxError where a stateless check fails. */
-  bind(bytes: Uint8Array, addresses: Addresses): BoundMessage;
+  bind(bytes: Uint8Array, addresses: Addresses, bindNested: Context["bind"]): BoundMessage;
+}
+
+/** A fee that `granter` is asked to pay for a transaction of `grantee`. */
+export interface GrantedFee {
+  readonly granter: Address;
+  readonly grantee: Address;
+  readonly fee: Coins;
+  readonly messages: readonly BoundMessage[];
 }
 
 export interface QueryContext {
@@ -97,6 +108,8 @@ export interface Module {
   readonly queries: readonly QueryMethod[];
   /** The module's own transaction formats, such as Ethereum's. */
   readonly forms?: (chain: ChainIdentity) => readonly TransactionForm[];
+  /** Lets the ante handler charge `fee.granter`. @throws TxError unless an allowance covers it. */
+  readonly useFeeGrant?: (context: Context, fee: GrantedFee) => void;
   readonly accounts: readonly ModuleAccountDefinition[];
   readonly invariants: readonly Invariant[];
   /** Writes the module's genesis. @throws GenesisError */
@@ -131,9 +144,11 @@ interface MessageDefinition<Wire, Parsed, Response> {
   readonly wire: Message<Wire>;
   readonly response: Message<Response>;
   readonly aminoName?: string;
-  readonly amino?: (wire: Wire) => AminoValue;
+  readonly amino?: (wire: Wire, parsed: NoInfer<Parsed>) => AminoValue | undefined;
   /** Runs the stateless checks and returns the input of `execute`. @throws TxError */
-  readonly parse: (wire: Wire, addresses: Addresses) => Parsed;
+  // oxlint-disable-next-line max-params -- only `MsgExec` takes the third
+  readonly parse: (wire: Wire, addresses: Addresses, bindNested: Context["bind"]) => Parsed;
+  readonly nested?: (parsed: Parsed) => readonly BoundMessage[];
   readonly signers: (parsed: Parsed) => readonly Address[];
   readonly admit?: (context: Context, admission: Admitted<Parsed>) => void;
   readonly isFree?: boolean;
@@ -156,8 +171,10 @@ export function defineMessage<Wire, Parsed, Response>(
   return {
     typeUrl,
     wires: { request: wire, response },
-    bind(bytes, addresses) {
-      return new ParsedMessage(named, parse(wire.decode(bytes, strictly), addresses));
+    isNestable: definition.admit === undefined && definition.owed === undefined,
+    // oxlint-disable-next-line max-params -- only `MsgExec` takes the third
+    bind(bytes, addresses, bindNested) {
+      return new ParsedMessage(named, parse(wire.decode(bytes, strictly), addresses, bindNested));
     },
   };
 }
@@ -191,7 +208,12 @@ class ParsedMessage<Wire, Parsed, Response> implements BoundMessage {
   amino(bytes: Uint8Array): AminoValue | undefined {
     const { aminoName, amino, wire } = this.#type;
     if (aminoName === undefined || amino === undefined) return undefined;
-    return { type: aminoName, value: amino(wire.decode(bytes)) };
+    const value = amino(wire.decode(bytes), this.#parsed);
+    return value === undefined ? undefined : { type: aminoName, value };
+  }
+
+  get nested(): readonly BoundMessage[] {
+    return this.#type.nested?.(this.#parsed) ?? [];
   }
 
   get admit(): BoundMessage["admit"] {

@@ -7,6 +7,7 @@ import type { Signer } from "./signer.ts";
 import type { FormedTransaction, AnteMode } from "./transaction-form.ts";
 import type { GasPrices } from "./gas-price.ts";
 import type { AccountKeeper, CoinKeeper } from "../module/keepers.ts";
+import type { Module } from "../module/module.ts";
 import type { Overlay } from "../state/overlay.ts";
 
 export interface Fee {
@@ -45,6 +46,8 @@ export interface AnteServices {
   readonly coins: CoinKeeper;
   readonly crypto: Crypto;
   readonly feeCollector: Address;
+  /** Undefined on a chain without fee grants. */
+  readonly useFeeGrant: Module["useFeeGrant"];
   /** The chain's minimum price, enforced in blocks. */
   readonly chainGasPrices: GasPrices;
   /** This node's own prices, for its pool only. */

@@ -7,10 +7,10 @@ import { base64FromBytes, bytesFromText, equalBytes } from "#base";
 import type { AuthParams } from "#codec";
 import type { Address } from "#types";
 import { countKeys, equalKeys, type AccountKey } from "./account-key.ts";
-import { coinsToText, type Coins } from "../module/coins.ts";
+import { coinsToText } from "../module/coins.ts";
 import { Events } from "../module/events.ts";
 import { isEnough, requiredFees, type GasPrices } from "./gas-price.ts";
-import type { Account } from "../module/keepers.ts";
+import type { Account, Payment } from "../module/keepers.ts";
 import { limits } from "../limits.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { countSigning, memberSignatures, signatureFault } from "./signatures.ts";
@@ -25,6 +25,8 @@ interface Signing {
   readonly key: AccountKey | undefined;
   readonly signature: Uint8Array;
 }
+
+type FeePayment = Omit<Payment, "to">;
 
 /** A placeholder for an unknown key, of the largest single key type. */
 const anyKey: AccountKey = { kind: "ethsecp256k1", bytes: new Uint8Array(33).fill(2) };
@@ -115,24 +117,31 @@ function deductFee(run: AnteRun): Account {
   const { transaction, context, services, mode } = run;
   const { fee } = transaction;
   if (mode !== "simulate") checkFee(run);
-  if (fee.granterText !== "") {
-    throw new TxError(refusals.INVALID_REQUEST, "fee grants are not enabled");
-  }
+  const source = feeSource(run);
   const { addresses } = context.block;
   const payer = services.accounts.get(context.store, fee.payer);
   if (payer === undefined) {
     const detail = `fee payer address: ${addresses.text(fee.payer)} does not exist`;
     throw new TxError(refusals.UNKNOWN_ADDRESS, detail);
   }
-  if (fee.coins.length > 0) payFee(run, fee.coins);
-  else if (mode === "simulate") rehearseFee(run);
+  if (fee.coins.length === 0 && mode === "simulate") rehearseFee(run, source);
+  else payFee(run, { from: source, coins: fee.coins });
   if (!context.events.isSilent) {
     context.events.emit("tx", {
       fee: coinsToText(fee.coins),
-      fee_payer: addresses.text(fee.payer),
+      fee_payer: addresses.text(source),
     });
   }
   return payer;
+}
+
+/** The account whose coins pay the fee: the granter, if there is one. */
+function feeSource({ transaction: { fee }, context, services }: AnteRun): Address {
+  if (fee.granterText === "") return fee.payer;
+  if (services.useFeeGrant === undefined) {
+    throw new TxError(refusals.INVALID_REQUEST, "fee grants are not enabled");
+  }
+  return context.block.addresses.require(fee.granterText, "fee granter");
 }
 
 /** @throws TxError `INSUFFICIENT_FEE` */
@@ -153,20 +162,35 @@ function refuseLowFee({ fee }: Transaction, prices: GasPrices): void {
  * A simulation has no fee yet, but its estimate must include the gas of paying one. So one unit is
  * paid and rolled back, without events.
  */
-function rehearseFee(run: AnteRun): void {
+function rehearseFee(run: AnteRun, from: Address): void {
   const { overlay, context } = run;
   const { denom } = context.block.chain;
   const mark = overlay.mark();
   try {
-    payFee({ ...run, context: { ...context, events: Events.silent } }, [{ denom, amount: 1n }]);
+    const coins = [{ denom, amount: 1n }];
+    payFee({ ...run, context: { ...context, events: Events.silent } }, { from, coins });
   } catch (error) {
     if (!(error instanceof TxError) || error.code !== refusals.INSUFFICIENT_FUNDS.code) throw error;
   }
   overlay.revert(mark);
 }
 
-function payFee({ transaction, context, services }: AnteRun, coins: Coins): void {
-  const { payer: from } = transaction.fee;
+function useGrant({ transaction, context, services }: AnteRun, { from, coins }: FeePayment): void {
+  const { messages, fee } = transaction;
+  try {
+    services.useFeeGrant?.(context, { granter: from, grantee: fee.payer, fee: coins, messages });
+  } catch (error) {
+    if (!(error instanceof TxError)) throw error;
+    const [granter, grantee] = [from, fee.payer].map((one) => context.block.addresses.text(one));
+    throw error.within(`${granter} does not allow to pay fees for ${grantee}`);
+  }
+}
+
+function payFee(run: AnteRun, payment: FeePayment): void {
+  const { transaction, context, services } = run;
+  const { from, coins } = payment;
+  if (!equalBytes(from, transaction.fee.payer)) useGrant(run, payment);
+  if (coins.length === 0) return;
   try {
     services.coins.pay(context, { from, to: services.feeCollector, coins });
   } catch (error) {

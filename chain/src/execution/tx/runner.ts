@@ -10,7 +10,7 @@ import { runAnte } from "./ante.ts";
 import { Events, type IsIndexed } from "../module/events.ts";
 import { refusalFrom } from "../module/failures.ts";
 import { GasMeter } from "../state/gas.ts";
-import { HandlerContext, type MessageTypes } from "../module/handler-context.ts";
+import { announce, HandlerContext, type MessageTypes } from "../module/handler-context.ts";
 import { limits as executionLimits } from "../limits.ts";
 import type { BlockFacts, BoundMessage, Context } from "../module/context.ts";
 import type { Overlay } from "../state/overlay.ts";
@@ -258,16 +258,6 @@ function* runFormed(
 function runMessage(message: BoundMessage, context: Context): Any {
   announce(context, message);
   return { typeUrl: message.responseTypeUrl, value: message.execute(context) };
-}
-
-/** Emits action, sender and module in one event, because searches match within one event. */
-function announce(context: Context, message: BoundMessage): void {
-  const [sender] = message.signers;
-  context.events.emit("message", {
-    action: message.typeUrl,
-    sender: sender === undefined ? "" : context.block.addresses.text(sender),
-    module: message.module,
-  });
 }
 
 function contextOf(run: Run, messageIndex: number | undefined): Context {

@@ -22,7 +22,7 @@ import type { Addresses } from "../module/addresses.ts";
 import { someCoinsFromMessage, type Coins } from "../module/coins.ts";
 import { admissionOf } from "./lone-message.ts";
 import { limits } from "../limits.ts";
-import { bindMessage, type MessageTypes } from "../module/handler-context.ts";
+import { bindMessages, type MessageTypes } from "../module/handler-context.ts";
 import type { BoundMessage } from "../module/context.ts";
 import { refusals, TxError } from "../module/refusals.ts";
 import { Signer } from "./signer.ts";
@@ -73,7 +73,7 @@ function decodeParts(bytes: Uint8Array, decoder: TransactionDecoder): Transactio
     throw new TxError(refusals.TX_DECODE, `more than ${limits.signersMax} signers`);
   }
   for (const { modeInfo } of authInfo.signerInfos) refuseTwoModes(modeInfo);
-  const messages = body.messages.map((message) => bindMessage(message, decoder));
+  const messages = bindMessages(body.messages, decoder);
   const signers = signersOf(messages);
   const fee = feeOf(authInfo, { signers, addresses: decoder.addresses });
   const allSigners = signers.some((signer) => equalBytes(signer, fee.payer))

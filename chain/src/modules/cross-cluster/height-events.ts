@@ -3,8 +3,8 @@
  * cluster that was offline can replay old heights. The encrypted parts come from the transactions
  * themselves.
  */
-import { assert, defined } from "#base";
-import { txBodyWire, txRawWire } from "#codec";
+import { defined } from "#base";
+import { authz, txBodyWire, txRawWire, type Any } from "#codec";
 import { bytesFromBech32 } from "#crypto";
 import { createAddress, type Address, type ChainEvent, type TxResult } from "#types";
 import { eventTypes } from "./events.ts";
@@ -45,7 +45,7 @@ export function readHeightEvents(block: {
   return {
     height,
     submitted: results.flatMap(({ events }, index) =>
-      ofType(events, eventTypes.submit).flatMap((event) => partsOf(event, txs[index])),
+      partsOf(ofType(events, eventTypes.submit), txs[index]),
     ),
     answered: ofType(all, eventTypes.answer).map((event) => ({
       id: BigInt(attribute(event, "id")),
@@ -63,19 +63,34 @@ function ofType(events: readonly ChainEvent[], type: string): readonly ChainEven
   return events.filter((event) => event.type === type);
 }
 
-/** Reads the parts from the message that the event's index points to. */
-function partsOf(event: ChainEvent, tx: Uint8Array | undefined): readonly SubmittedPart[] {
+/** Reads the parts from a transaction's submissions, which each emitted one event, in order. */
+function partsOf(
+  events: readonly ChainEvent[],
+  tx: Uint8Array | undefined,
+): readonly SubmittedPart[] {
+  if (events.length === 0) return [];
   const { bodyBytes } = txRawWire.decode(defined(tx, "a result has its transaction"));
-  const message = txBodyWire.decode(bodyBytes).messages[Number(attribute(event, "msg_index"))];
-  assert(message?.typeUrl === `/${submitWire.name}`, "a submission stands in its transaction");
-  const { sender, parts, deadline } = submitWire.decode(message.value);
-  return parts.map(({ cluster, sealed }) => ({
-    id: BigInt(attribute(event, "id")),
-    sender: addressOf(sender),
-    cluster: addressOf(cluster),
-    sealed,
-    deadline,
-  }));
+  const submissions = submissionsIn(txBodyWire.decode(bodyBytes).messages);
+  return events.flatMap((event, index) => {
+    const message = defined(submissions[index], "a submission stands in its transaction");
+    const { sender, parts, deadline } = submitWire.decode(message.value);
+    return parts.map(({ cluster, sealed }) => ({
+      id: BigInt(attribute(event, "id")),
+      sender: addressOf(sender),
+      cluster: addressOf(cluster),
+      sealed,
+      deadline,
+    }));
+  });
+}
+
+/** Includes those inside `MsgExec`, whose sender is the granter and not the signer. */
+function submissionsIn(messages: readonly Any[]): readonly Any[] {
+  return messages.flatMap((message) => {
+    if (message.typeUrl === `/${submitWire.name}`) return [message];
+    const isExec = message.typeUrl === `/${authz.msgExecWire.name}`;
+    return isExec ? submissionsIn(authz.msgExecWire.decode(message.value).msgs) : [];
+  });
 }
 
 function attribute({ type, attributes }: ChainEvent, key: string): string {

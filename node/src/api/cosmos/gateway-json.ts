@@ -1,6 +1,8 @@
 /** The Cosmos SDK's REST JSON: all fields by protobuf name, enums by name, 18-place decimals. */
 import {
+  authz,
   baseAccountWire,
+  feegrant,
   keyWire,
   legacyAminoPubKeyWire,
   moduleAccountWire,
@@ -67,6 +69,8 @@ export function knownTypes(modules: readonly Module[]): Known {
     legacyAminoPubKeyWire,
     equivocationWire,
     govWires.textProposalWire,
+    ...authz.authorizationWires,
+    ...feegrant.allowanceWires,
   ];
   const byUrl = new Map<string, Message<object>>(types.map((type) => [`/${type.name}`, type]));
   byUrl.set("/cosmos.crypto.ed25519.PubKey", keyWire);
@@ -80,7 +84,7 @@ export const dialect: Dialect = {
     return {
       name: renamed.get(full) ?? field.name,
       isDecimal: field.isDecimal || decimals.test(full),
-      isOneof: oneofs.test(typeName),
+      isOneof: oneofs.test(typeName) || /\.StakeAuthorization\.\w+_list$/.test(full),
       enumNames: enumNames(field, full),
     };
   }),

@@ -31,6 +31,11 @@ const table: Readonly<Record<string, Templates>> = {
     ModuleAccounts: "module_accounts",
     ModuleAccountByName: "module_accounts/{name}",
   },
+  "cosmos.authz.v1beta1": {
+    Grants: "grants",
+    GranterGrants: "grants/granter/{granter}",
+    GranteeGrants: "grants/grantee/{grantee}",
+  },
   "cosmos.bank.v1beta1": {
     Balance: "balances/{address}/by_denom",
     AllBalances: "balances/{address}",
@@ -69,6 +74,11 @@ const table: Readonly<Record<string, Templates>> = {
     DelegatorWithdrawAddress: "delegators/{delegator_address}/withdraw_address",
   },
   "cosmos.evidence.v1beta1": { Evidence: "evidence/{hash}", AllEvidence: "evidence" },
+  "cosmos.feegrant.v1beta1": {
+    Allowance: "allowance/{granter}/{grantee}",
+    Allowances: "allowances/{grantee}",
+    AllowancesByGranter: "issued/{granter}",
+  },
   "cosmos.gov.v1": gov,
   "cosmos.gov.v1beta1": gov,
   "cosmos.mint.v1beta1": {

@@ -4,6 +4,7 @@ import { equalBytes } from "@pyralog/chain/base";
 import {
   moduleAddress,
   type Composition,
+  type MessageType,
   type Module,
   type ModuleVersions,
   type Network,
@@ -34,6 +35,7 @@ import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createEvidenceModule } from "@pyralog/governance/evidence";
 import { runGenTxs } from "@pyralog/governance/genutil";
 import { createGovModule } from "@pyralog/governance/gov";
+import { createAuthzModule, createFeegrantModule } from "@pyralog/governance/grants";
 import { createMembershipModule } from "@pyralog/governance/membership";
 import { createMintModule } from "@pyralog/governance/mint";
 import { createSlashingModule } from "@pyralog/governance/slashing";
@@ -114,6 +116,8 @@ const lines: readonly Line[] = [
   },
   { name: "compute", version: 1, create: ({ compute }) => createComputeModule(compute) },
   { name: "privatecontracts", version: 1, create: createPrivateContractsModule },
+  { name: "authz", version: 1, create: ({ grants }) => createAuthzModule(grants) },
+  { name: "feegrant", version: 1, create: ({ grants }) => createFeegrantModule(grants) },
 ];
 
 /** The module versions that each named upgrade brings to chains that began earlier. */
@@ -179,6 +183,8 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["staking", 4],
       ["rollup", 3],
       ["storage", 2],
+      ["authz", 1],
+      ["feegrant", 1],
     ]),
   ],
 ]);
@@ -214,8 +220,13 @@ function compose(versions: ModuleVersions, parts: NetworkParts): Composition {
   const moduleNames = (): readonly string[] =>
     modules.flatMap(({ accounts }) => accounts.map(({ name }) => name));
   let blocked: readonly Address[] | undefined;
+  let types: ReadonlyMap<string, MessageType> | undefined;
   const others: Others = {
     moduleNames,
+    messageType(typeUrl) {
+      types ??= new Map(modules.flatMap((one) => one.messages).map((one) => [one.typeUrl, one]));
+      return types.get(typeUrl);
+    },
     hasIdentityWork: (versions.get("membership") ?? 0) >= 4,
     acceptsInfinity: versions.get("rollup") === 1,
     rotationRefusal: featureRefusal(parts, "key-rotation"),

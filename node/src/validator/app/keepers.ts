@@ -16,6 +16,7 @@ import { createCoinKeeper, isSendEnabled, type BankServices } from "@pyralog/gov
 import { distributionHooks, type DistributionServices } from "@pyralog/governance/distribution";
 import type { EvidenceServices } from "@pyralog/governance/evidence";
 import type { GovServices } from "@pyralog/governance/gov";
+import type { GrantServices } from "@pyralog/governance/grants";
 import { clusterKeeper, isAdmitted, requireJoined } from "@pyralog/governance/membership";
 import type { MintServices } from "@pyralog/governance/mint";
 import { createSlashingKeeper, slashingHooks } from "@pyralog/governance/slashing";
@@ -34,6 +35,7 @@ export const feeCollector = "fee_collector";
 export interface Others {
   /** The accounts that modules own. */
   readonly moduleNames: () => readonly string[];
+  readonly messageType: GrantServices["messageType"];
   /** Whether transfers to the address are blocked, as they would bypass a module's accounting. */
   readonly isBlocked: (address: Address) => boolean;
   /** Whether membership can demand work; before that, its check must cost no gas. */
@@ -56,6 +58,7 @@ export interface ModuleKeepers {
   readonly distribution: DistributionServices;
   readonly evidence: EvidenceServices;
   readonly gov: GovServices;
+  readonly grants: GrantServices;
   readonly across: AcrossServices;
   readonly contracts: ContractServices;
   readonly shielded: ShieldedServices;
@@ -92,6 +95,7 @@ export function keepersOf(others: Others): ModuleKeepers {
     distribution,
     evidence: { staking: stake, slashing, consensus: consensusKeeper },
     gov: { coins, staking: stake },
+    grants: { accounts: accountKeeper, isBlocked, messageType: others.messageType },
     contracts: {
       accounts: accountKeeper,
       coins,

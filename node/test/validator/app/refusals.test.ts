@@ -115,7 +115,10 @@ describe("a transaction that is refused", () => {
     [
       "with a fee that somebody else should grant",
       (chain) => chain.send({ granter: bob.address }),
-      refusal(18, "fee grants are not enabled: invalid request"),
+      refusal(
+        38,
+        `${bob.address} does not allow to pay fees for ${alice.address}: fee-grant not found`,
+      ),
     ],
     [
       "to an address of another chain",
