@@ -14,6 +14,8 @@ export interface TableOptions {
   readonly bufferBytes?: number;
   /** Skips the verification on opening, which takes longer for a larger table. */
   readonly isVerifiedLazily?: boolean;
+  /** Shrinks deleted files in steps. Not for a table whose open files a backup reads. */
+  readonly freesGradually?: boolean;
   /** Receives the progress of a LevelDB migration. */
   readonly log?: Log;
 }

@@ -13,7 +13,7 @@ import {
   syncDirectory,
   type Config,
 } from "#config";
-import { writeLargeFile } from "#io";
+import { removeGradually, writeLargeFile } from "#io";
 import type { ClusterAccess } from "../cluster/ask-cluster.ts";
 import { hasChainData } from "../has-started.ts";
 import { addAllShards } from "./all-shards.ts";
@@ -66,7 +66,7 @@ export async function backup(options: BackupOptions): Promise<string> {
     return describe({ ...run, file, recipients }, { ...gathered, written });
   } finally {
     await run.pinned.close();
-    for (const path of [scratch, beside]) fs.rmSync(path, { recursive: true, force: true });
+    for (const path of [scratch, beside]) await removeGradually(path);
   }
 }
 

@@ -5,7 +5,9 @@ import { PortError, type KeyRange, type Table, type TableWrite } from "#ports";
 import { portErrorFrom } from "../port-error-from.ts";
 import { systemTimers } from "../system.ts";
 import { engineOptions } from "./engine-options.ts";
+import { HeldFiles } from "./held-files.ts";
 import type { Engine } from "./load-engine.ts";
+import { lowerCompactionPriority } from "./lower-priority.ts";
 import { WriteBack } from "./write-back.ts";
 
 /** Entries read before yielding to the event loop; a large value counts as several. */
@@ -63,6 +65,7 @@ export class RocksTable implements Table {
   #buffered = { batches: 0, bytes: 0 };
   #flushed: Promise<void> = Promise.resolve();
   readonly #writeBack: WriteBack;
+  readonly #heldFiles: HeldFiles | undefined;
   #defragmentations = 0;
   #isClosed = false;
   #failure: PortError | undefined;
@@ -74,6 +77,7 @@ export class RocksTable implements Table {
     readonly path: string;
     readonly isCached?: boolean;
     readonly bufferBytes?: number;
+    readonly freesGradually?: boolean;
     /** Called once, when the table may be opened again. */
     readonly closed?: () => void;
   }) {
@@ -86,8 +90,11 @@ export class RocksTable implements Table {
     });
     this.#closed = closed;
     this.#bufferBytes = bufferBytes;
+    lowerCompactionPriority();
+    this.#heldFiles = options.freesGradually === true ? new HeldFiles(path) : undefined;
     this.#writeBack = new WriteBack({
       path,
+      changed: () => this.#heldFiles?.refresh(),
       isBusy: () =>
         this.#defragmentations > 0 ||
         jobProperties.some((name) => (this.#database.getDBIntProperty(name) ?? 0) > 0),
@@ -245,6 +252,7 @@ export class RocksTable implements Table {
     try {
       this.#writeBack.wake();
       await this.#database.compact({ bottommost: true });
+      await this.#heldFiles?.freed();
     } catch (error) {
       throw this.#portError(error);
     } finally {
@@ -258,6 +266,7 @@ export class RocksTable implements Table {
     await this.#lastWritten;
     await this.#flushed;
     await this.#writeBack.close();
+    await this.#heldFiles?.close();
     try {
       this.#database.close();
     } catch (error) {

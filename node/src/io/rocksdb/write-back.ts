@@ -6,25 +6,28 @@ import { open, readdir, stat } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCodeOf } from "../port-error-from.ts";
-import { unsyncedBytesMax } from "../write-large-file.ts";
+import { unsyncedBytesMax } from "../large-files.ts";
+import { dataFile } from "./held-files.ts";
 
 interface Parts {
   readonly path: string;
   /** Whether a flush or a compaction is running or due. */
   readonly isBusy: () => boolean;
+  /** Called during a job, if a data file has appeared or gone. */
+  readonly changed?: () => Promise<void> | undefined;
   readonly failed: (error: unknown) => void;
 }
 
-const pollMs = 10;
+const pollMs = 15;
 /** One job runs after another, with a gap. */
 const idlePollsMax = 3;
 /** A flush and a compaction each write one sorted file and one file of large values. */
 const newestCount = 6;
-const dataFile = /^\d+\.(?:sst|blob)$/;
 
 export class WriteBack {
   readonly #parts: Parts;
   #syncedSizes = new Map<string, number>();
+  #listing = "";
   #running: Promise<void> | undefined;
   #isClosed = false;
 
@@ -58,9 +61,11 @@ export class WriteBack {
 
   async #syncGrown(): Promise<void> {
     const { path } = this.#parts;
-    const names = (await readdir(path).catch(skipped)) ?? [];
+    const names = ((await readdir(path).catch(skipped)) ?? []).filter((one) => dataFile.test(one));
+    const listing = names.join();
+    if (listing !== this.#listing) await this.#parts.changed?.();
+    this.#listing = listing;
     const newest = names
-      .filter((name) => dataFile.test(name))
       .toSorted((one, other) => Number.parseInt(other, 10) - Number.parseInt(one, 10))
       .slice(0, newestCount);
     const sizes = new Map<string, number>();

@@ -80,7 +80,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     else if (call.kind === "key") tell(answerRead(call, member));
     else chain.hear(call);
   });
-  const tableOptions = { log, bufferBytes, isVerifiedLazily: true };
+  const tableOptions = { log, bufferBytes, isVerifiedLazily: true, freesGradually: true };
   const table = await openTable(`${directory}/data.db`, tableOptions);
   const { bootstrap } = order.config;
   const agent = bootstrap.file === "" ? undefined : new MemberAgent(bootstrap);

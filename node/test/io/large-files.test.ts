@@ -1,17 +1,29 @@
 import assert from "node:assert/strict";
-import { appendFileSync, mkdtempSync, rmSync, statSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  linkSync,
+  mkdirSync,
+  mkdtempSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+} from "node:fs";
 import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { writeLargeFile } from "#io";
+import { removeGradually, writeLargeFile } from "#io";
+import { HeldFiles } from "../../src/io/rocksdb/held-files.ts";
 import { WriteBack } from "../../src/io/rocksdb/write-back.ts";
 
 const mebibyte = 2 ** 20;
 
 describe("large files", () => {
-  let [directory, handles, datasync] = ["", undefined, undefined];
+  let [directory, handles, datasync, truncate] = ["", undefined, undefined, undefined];
+  /** Each size that a file was cut to, in MiB. */
+  let cuts: number[] = [];
   /** The size of the file at each sync, in MiB. */
   let synced: number[] = [];
   let failure: Error | undefined;
@@ -21,7 +33,12 @@ describe("large files", () => {
     const probe = await open(join(directory, "probe"), "w");
     await probe.close();
     [handles, synced, failure] = [Object.getPrototypeOf(probe), [], undefined];
-    ({ datasync } = handles);
+    ({ datasync, truncate } = handles);
+    cuts = [];
+    handles.truncate = function (size) {
+      cuts.push(size / mebibyte);
+      return truncate.call(this, size);
+    };
     handles.datasync = async function () {
       const { size } = await this.stat();
       if (size < mebibyte) return datasync.call(this);
@@ -31,7 +48,7 @@ describe("large files", () => {
   });
 
   afterEach(() => {
-    handles.datasync = datasync;
+    Object.assign(handles, { datasync, truncate });
     rmSync(directory, { recursive: true });
   });
 
@@ -42,6 +59,38 @@ describe("large files", () => {
     assert.deepEqual(synced, [4, 8]);
     assert.equal(statSync(path).size, 9 * mebibyte);
     await assert.rejects(writeLargeFile({ path, flag: "wx" }, chunks), { code: "EEXIST" });
+  });
+
+  const make = (name: string, size: number) => {
+    appendFileSync(join(directory, name), new Uint8Array(size * mebibyte));
+    return join(directory, name);
+  };
+
+  it("are deleted in steps, except what is linked from elsewhere", async () => {
+    mkdirSync(join(directory, "scratch/inner"), { recursive: true });
+    make("scratch/inner/records", 7);
+    const kept = make("kept", 6);
+    linkSync(kept, join(directory, "scratch/hard"));
+    symlinkSync(kept, join(directory, "scratch/soft"));
+    await removeGradually(join(directory, "scratch"));
+    assert.deepEqual(cuts, [5, 3, 1]);
+    assert.equal(statSync(kept).size, 6 * mebibyte);
+    assert.equal(existsSync(join(directory, "scratch")), false);
+    await removeGradually(join(directory, "scratch"));
+  });
+
+  it("of RocksDB are freed in steps once it has deleted them, but never a copy", async function () {
+    if (process.platform !== "linux") this.skip();
+    const [gone, copied, live] = [make("4.blob", 5), make("5.sst", 6), make("6.sst", 8)];
+    linkSync(copied, join(directory, "copy"));
+    const held = new HeldFiles(directory);
+    await held.refresh();
+    for (const path of [gone, copied]) rmSync(path);
+    await held.freed();
+    await held.close();
+    assert.deepEqual(cuts, [3, 1]);
+    const sizes = [join(directory, "copy"), live].map((path) => statSync(path).size / mebibyte);
+    assert.deepEqual(sizes, [6, 8]);
   });
 
   it("of RocksDB are synced while they grow, and a failure is reported", async () => {

@@ -1,0 +1,68 @@
+/**
+ * Keeps RocksDB's data files open, so that the space of one that it deletes can be freed gradually.
+ * This is what its `SstFileManager` does, which the binding does not expose.
+ */
+import { open, readdir, type FileHandle } from "node:fs/promises";
+import { join } from "node:path";
+import { freeGradually } from "../large-files.ts";
+
+const heldMax = 512;
+/** A file that a long scan was reading is deleted when the scan ends, and not by a job. */
+const pollMs = 5_000;
+
+export const dataFile: RegExp = /^\d+\.(?:sst|blob)$/;
+
+/** No failure matters here: RocksDB then frees the file at once. */
+const ignored = (): undefined => undefined;
+
+export class HeldFiles {
+  readonly #path: string;
+  readonly #held = new Map<string, FileHandle>();
+  readonly #closing = new AbortController();
+  #refreshed: Promise<void> = Promise.resolve();
+  #freed: Promise<void> = Promise.resolve();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Holds the new files, and begins to free the deleted ones. */
+  refresh(): Promise<void> {
+    this.#refreshed = this.#refreshed.then(() => this.#refresh()).catch(ignored);
+    return this.#refreshed;
+  }
+
+  /** Resolves when the files that have been deleted take no space. */
+  async freed(): Promise<void> {
+    await this.refresh();
+    await this.#freed;
+  }
+
+  /** Frees the rest at once. */
+  async close(): Promise<void> {
+    this.#closing.abort();
+    clearInterval(this.#timer);
+    await this.freed();
+    for (const file of this.#held.values()) await file.close().catch(ignored);
+    this.#held.clear();
+  }
+
+  async #refresh(): Promise<void> {
+    const { signal } = this.#closing;
+    if (signal.aborted || process.platform !== "linux") return;
+    this.#timer ??= setInterval(() => void this.refresh(), pollMs).unref();
+    const names = new Set((await readdir(this.#path)).filter((name) => dataFile.test(name)));
+    for (const [name, file] of this.#held) {
+      if (names.has(name)) continue;
+      this.#held.delete(name);
+      this.#freed = this.#freed.then(() => freeGradually(file, signal)).catch(ignored);
+    }
+    // The oldest first, since they are the next to be merged.
+    for (const name of [...names].toSorted()) {
+      if (this.#held.has(name) || this.#held.size >= heldMax) continue;
+      const file = await open(join(this.#path, name), "r+").catch(ignored);
+      if (file !== undefined) this.#held.set(name, file);
+    }
+  }
+}
