@@ -15,6 +15,8 @@ import { WalletButton } from "./wallet/dialog.tsx";
 
 interface Page {
   readonly name?: string;
+  /** The pages of a section share one entry of the navigation, and have tabs of their own. */
+  readonly section?: "Services" | "Data";
   readonly needs?: "chain" | "node";
   readonly load: () => Promise<{ View: FunctionComponent<{ argument: string }> }>;
 }
@@ -34,9 +36,21 @@ const pages = new Map<string, Page>([
     "governance",
     { name: "Governance", needs: "chain", load: () => import("./views/governance.tsx") },
   ],
-  ["rollup", { name: "Rollup and pool", needs: "chain", load: () => import("./views/rollup.tsx") }],
-  ["data", { name: "Data", needs: "node", load: () => import("./data/view.tsx") }],
-  ["sql", { name: "SQL", needs: "node", load: () => import("./data/sql.tsx") }],
+  [
+    "rollup",
+    {
+      name: "Rollup and pool",
+      section: "Services",
+      needs: "chain",
+      load: () => import("./views/rollup.tsx"),
+    },
+  ],
+  ["data", { name: "Keys", section: "Data", needs: "node", load: () => import("./data/view.tsx") }],
+  ["sql", { name: "SQL", section: "Data", needs: "node", load: () => import("./data/sql.tsx") }],
+  [
+    "shards",
+    { name: "Shards", section: "Data", needs: "node", load: () => import("./data/shards.tsx") },
+  ],
   [
     "verification",
     { name: "Verification", needs: "chain", load: () => import("./views/verification.tsx") },
@@ -65,15 +79,7 @@ export function App(): VNode {
           Skip to content
         </button>
         <TopBar />
-        <nav aria-label="Pages">
-          {[...pages]
-            .filter(([, each]) => each.name !== undefined && isOffered(each))
-            .map(([path, { name }]) => (
-              <a key={path} href={href(path)} aria-current={path === page ? "page" : undefined}>
-                {name}
-              </a>
-            ))}
-        </nav>
+        <Navigation />
       </header>
       <main ref={main} tabIndex={-1}>
         {!isConnected.value && (
@@ -83,10 +89,50 @@ export function App(): VNode {
           </p>
         )}
         {isConnected.value && <Progress />}
+        <SectionTabs />
         {isStarted.value ? <Content key={`${page}/${argument}`} /> : <Loading />}
       </main>
       {site.value.node && <footer class="muted">Pyralog {site.value.node.release}</footer>}
     </>
+  );
+}
+
+function listed(): readonly (readonly [string, Page])[] {
+  return [...pages].filter(([, each]) => each.name !== undefined && isOffered(each));
+}
+
+function Navigation(): VNode {
+  const current = pages.get(route.value.page);
+  const entries = Map.groupBy(listed(), ([, { section, name }]) => section ?? name);
+  return (
+    <nav aria-label="Pages">
+      {[...entries].map(([label, [[path] = [""]]]) => (
+        <a
+          key={label}
+          href={href(path)}
+          aria-current={label === (current?.section ?? current?.name) ? "page" : undefined}
+        >
+          {label}
+        </a>
+      ))}
+    </nav>
+  );
+}
+
+function SectionTabs(): VNode | null {
+  const { page } = route.value;
+  const section = pages.get(page)?.section;
+  if (section === undefined) return null;
+  return (
+    <nav class="section" aria-label={section}>
+      {listed()
+        .filter(([, each]) => each.section === section)
+        .map(([path, { name }]) => (
+          <a key={path} href={href(path)} aria-current={path === page ? "page" : undefined}>
+            {name}
+          </a>
+        ))}
+    </nav>
   );
 }
 

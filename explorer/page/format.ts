@@ -59,3 +59,9 @@ export function dateTime(ms: number): string {
 export function short(text: string): string {
   return text.length <= 20 ? text : `${text.slice(0, 10)}…${text.slice(-6)}`;
 }
+
+export function byteSize(bytes: number): string {
+  const power = Math.min(Math.floor(Math.log10(Math.max(bytes, 1)) / 3), 4);
+  const unit = ["B", "kB", "MB", "GB", "TB"][power];
+  return `${Number((bytes / 1_000 ** power).toFixed(1))} ${unit}`;
+}

@@ -26,8 +26,10 @@ export const height = computed(() => recent.value[0]?.height ?? 0n);
 export const advancedMs = signal(Date.now());
 // A hidden page does not poll, so restart the stall timer when visibility changes.
 document.addEventListener("visibilitychange", () => (advancedMs.value = Date.now()));
-/** Changes only with a block that has transactions. */
+/** Changes only with a block that has transactions, once searches can find them. */
 export const txHeight = signal(0n);
+/** A node reports a height before it has indexed that block's transactions. */
+let unindexed: bigint | undefined;
 /** Changes every fifth block. */
 export const slowHeight = computed(() => height.value / 5n);
 
@@ -58,13 +60,31 @@ export async function followChain(): Promise<void> {
   const isRewound = chain().dev && status.height < height.value;
   if (status.chainId !== chain().chainId || isRewound) location.reload();
   isCatchingUp.value = status.catchingUp;
-  const fresh = await fetchSince(height.value, status.height);
-  if (fresh.length === 0) return;
+  addBlocks(await fetchSince(height.value, status.height));
+  if (unindexed === undefined || !(await isIndexed(unindexed))) return;
+  txHeight.value = unindexed;
+  unindexed = undefined;
+}
+
+function addBlocks(fresh: readonly BlockRow[]): void {
+  const [latest] = fresh;
+  if (latest === undefined) return;
   advancedMs.value = Date.now();
   const isJoined = fresh.at(-1)?.height === height.value + 1n;
   recent.value = [...fresh, ...(isJoined ? recent.value : [])].slice(0, recentMax);
   const withTxs = fresh.find(({ txCount }) => txCount > 0);
-  if (withTxs !== undefined || !isJoined) txHeight.value = withTxs?.height ?? status.height;
+  if (withTxs === undefined && !isJoined) txHeight.value = latest.height;
+  // On a busy chain the newest block may never be indexed in time, but the one before it is.
+  if (withTxs !== undefined && unindexed !== undefined) txHeight.value = unindexed;
+  unindexed = withTxs?.height ?? unindexed;
+}
+
+/** A refused search counts as done: the page that needs one shows why. */
+function isIndexed(at: bigint): Promise<boolean> {
+  return call("tx_search", { query: `tx.height=${at}`, prove: false, per_page: "1" }).then(
+    (answer) => answer.get("total_count").int64() > 0n,
+    () => true,
+  );
 }
 
 async function fetchSince(known: bigint, latest: bigint): Promise<readonly BlockRow[]> {

@@ -3,7 +3,8 @@ import type { VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Card, Form } from "../parts/layout.tsx";
 import { Problem, useTask } from "../parts/load.tsx";
-import { decode, encode, write, type Entry } from "./etcd.ts";
+import { decode, encode, write } from "./etcd.ts";
+import type { Entry } from "./folders.ts";
 
 /** Edits `entry`, or creates a key if there is none. Binary values are edited as base64. */
 export function Editor(props: {

@@ -2,14 +2,7 @@
 import { signal } from "@preact/signals";
 import { base64FromBytes, bytesFromBase64 } from "@pyralog/chain/base";
 import { fetchJson, HttpError, post, request, sleep } from "../site.ts";
-
-export interface Entry {
-  readonly key: string;
-  readonly value?: string;
-  readonly mod_revision: string;
-  readonly version?: string;
-  readonly lease?: string;
-}
+import { listPage, rangeOf, type Entry, type Listing } from "./folders.ts";
 
 export interface Change {
   readonly type?: "DELETE";
@@ -24,7 +17,6 @@ export interface SqlAnswer {
   readonly warnings?: readonly string[];
 }
 
-export const pageSize = 25;
 /** The token is kept in memory only, and the password not at all. */
 export const session = signal<{ readonly user: string; readonly token: string } | undefined>(
   undefined,
@@ -35,7 +27,7 @@ function asVisitor(body: unknown): RequestInit {
   return post(body, session.value === undefined ? {} : { authorization: session.value.token });
 }
 
-async function ask<Value>(route: string, body: unknown): Promise<Value> {
+export async function ask<Value>(route: string, body: unknown): Promise<Value> {
   try {
     // The node ends a query at its own deadline.
     const patience = route === "sql/query" ? { signal: null } : {};
@@ -82,25 +74,9 @@ export function decode(base64 = ""): string | undefined {
   }
 }
 
-function rangeOf(prefix: string): { readonly key: string; readonly range_end: string } {
-  if (prefix === "") return { key: "AA==", range_end: "AA==" };
-  // UTF-8 has no byte 0xff, so the last one can be incremented.
-  const bytes = new TextEncoder().encode(prefix);
-  const end = bytes.with(bytes.length - 1, (bytes.at(-1) ?? 0) + 1);
-  return { key: encode(prefix), range_end: base64FromBytes(end) };
-}
-
-/** Fetches a page of the prefix's keys after `after`. `count` covers all remaining keys. */
-export async function fetchPage(
-  prefix: string,
-  after: string | undefined,
-): Promise<{ kvs?: readonly Entry[]; more?: boolean; count?: string }> {
-  const from =
-    after === undefined
-      ? {}
-      : { key: base64FromBytes(Uint8Array.of(...bytesFromBase64(after), 0)) };
+export async function fetchPage(prefix: string, from: string | undefined): Promise<Listing> {
   try {
-    return await ask("kv/range", { ...rangeOf(prefix), ...from, limit: pageSize });
+    return await listPage((range) => ask("kv/range", range), { prefix: encode(prefix), from });
   } catch (error) {
     if (!(error instanceof Error) || error.message !== "permission denied") throw error;
     throw new Error("Permission denied. Enter a prefix that your user may read.", { cause: error });
@@ -134,7 +110,7 @@ export async function watch(
 ): Promise<void> {
   while (!stop.aborted) {
     const opened = request("api/data/watch", {
-      ...asVisitor({ create_request: rangeOf(prefix) }),
+      ...asVisitor({ create_request: rangeOf(encode(prefix)) }),
       signal: stop,
     });
     // The list's own request reports what is wrong.

@@ -3,35 +3,26 @@ import { signal } from "@preact/signals";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { count, counted } from "../format.ts";
-import { Card, Empty, Form, Pager, Title } from "../parts/layout.tsx";
+import { Card, Form, Pager } from "../parts/layout.tsx";
 import { Problem, useTask } from "../parts/load.tsx";
-import { site } from "../site.ts";
-import { needsSignIn, query, session, signOut, type SqlAnswer } from "./etcd.ts";
-import { SignIn } from "./view.tsx";
+import { query, type SqlAnswer } from "./etcd.ts";
+import { DataPage } from "./frame.tsx";
 
 const pageRows = 50;
 const numeric = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL.*\))$/;
 /** The query text; survives signing in and visits to other pages. */
-const draft = signal("select key, value, mod_revision\nfrom records('/')\nlimit 20");
+const draft = signal(
+  "select key, value, mod_revision\nfrom records('')\nwhere key not like '/pyralog-%'\nlimit 20",
+);
 
 export function View(): VNode {
-  const refusal = site.value.node?.dataRefusal ?? null;
-  const user = session.value?.user;
   return (
-    <>
-      <Title
-        text="SQL"
-        about="Read-only queries. show tables lists the named tables, and records('/orders/') is the table of any prefix."
-      >
-        {user !== undefined && <button onClick={signOut}>Sign out {user}</button>}
-      </Title>
-      {refusal !== null && (
-        <Card>
-          <Empty>{refusal}</Empty>
-        </Card>
-      )}
-      {refusal === null && (needsSignIn.value ? <SignIn /> : <Console />)}
-    </>
+    <DataPage
+      title="SQL"
+      about="Read-only queries. show tables lists the named tables, and records('/orders/') is the table of any prefix."
+    >
+      <Console />
+    </DataPage>
   );
 }
 

@@ -1,68 +1,26 @@
 /** Browse, edit and watch the cluster's keys by prefix. */
 import type { VNode } from "preact";
 import { useEffect, useState } from "preact/hooks";
-import { count, counted } from "../format.ts";
-import { Badge, Card, Empty, Form, Pager, Table, Title } from "../parts/layout.tsx";
-import { Await, Problem, useLoad, useTask } from "../parts/load.tsx";
+import { byteSize, count, counted } from "../format.ts";
+import { Badge, Card, Empty, Form, Pager, Table, type Column } from "../parts/layout.tsx";
+import { Await, useLoad } from "../parts/load.tsx";
 import { href } from "../route.ts";
-import { site } from "../site.ts";
 import { Editor, shown } from "./editor.tsx";
-import {
-  fetchPage,
-  needsSignIn,
-  pageSize,
-  session,
-  signIn,
-  signOut,
-  watch,
-  type Change,
-  type Entry,
-} from "./etcd.ts";
+import { decode, fetchPage, watch, type Change } from "./etcd.ts";
+import { isInternal, type Entry, type Row } from "./folders.ts";
+import { DataPage } from "./frame.tsx";
 
 const changesKept = 12;
 const refreshMs = 500;
 
 export function View({ argument }: { argument: string }): VNode {
-  const refusal = site.value.node?.dataRefusal ?? null;
-  const user = session.value?.user;
   return (
-    <>
-      <Title
-        text="Data"
-        about="The keys of this node's cluster and its shards, through its etcd API."
-      >
-        {user !== undefined && <button onClick={signOut}>Sign out {user}</button>}
-      </Title>
-      {refusal !== null && (
-        <Card>
-          <Empty>{refusal}</Empty>
-        </Card>
-      )}
-      {refusal === null && (needsSignIn.value ? <SignIn /> : <Browser prefix={argument} />)}
-    </>
-  );
-}
-
-export function SignIn(): VNode {
-  const task = useTask();
-  return (
-    <div class="pair">
-      <Card title="Sign in">
-        <Form submit={(field) => task.run(() => signIn(field("user"), field("password")))}>
-          <p class="muted">This cluster has users. You see what your etcd user may see.</p>
-          <label>
-            User
-            <input name="user" required autocomplete="username" />
-          </label>
-          <label>
-            Password
-            <input name="password" type="password" required autocomplete="current-password" />
-          </label>
-          <button class="primary">Sign in</button>
-          <Problem text={task.error} />
-        </Form>
-      </Card>
-    </div>
+    <DataPage
+      title="Data"
+      about="The keys of this node's cluster and its shards, through its etcd API."
+    >
+      <Browser prefix={argument} />
+    </DataPage>
   );
 }
 
@@ -104,6 +62,7 @@ function Browser({ prefix }: { prefix: string }): VNode {
             New key
           </button>
         </Form>
+        {prefix !== "" && <Path prefix={prefix} />}
         <Keys prefix={prefix} version={`${version} ${edits}`} open={setOpen} />
       </Card>
       <div class="column">
@@ -136,7 +95,8 @@ function useChanges(
     if (!isOn) return undefined;
     const abort = new AbortController();
     let latest = state;
-    const changed = (fresh: readonly Change[]): void => {
+    const changed = (all: readonly Change[]): void => {
+      const fresh = all.filter(({ kv }) => isInternal(prefix) || !isInternal(atob(kv.key)));
       const changes = [...fresh.slice(-changesKept).toReversed(), ...latest.changes].slice(
         0,
         changesKept,
@@ -153,51 +113,93 @@ function useChanges(
   return state;
 }
 
+/** Links to each enclosing prefix. */
+function Path({ prefix }: { prefix: string }): VNode {
+  const segments = prefix.match(/\/*[^/]+\/?|\/+/g) ?? [];
+  return (
+    <p class="note path">
+      <a href={href("data")}>All keys</a>
+      {segments.map((segment, at) =>
+        at === segments.length - 1 ? (
+          <code key={at}>{segment}</code>
+        ) : (
+          <a key={at} class="mono" href={href("data", segments.slice(0, at + 1).join(""))}>
+            {segment}
+          </a>
+        ),
+      )}
+    </p>
+  );
+}
+
 function Keys(props: { prefix: string; version: string; open: (entry: Entry) => void }): VNode {
   const { prefix, version, open } = props;
-  // The last key of each earlier page.
-  const [ends, setEnds] = useState<readonly string[]>([]);
-  const loaded = useLoad(() => fetchPage(prefix, ends.at(-1)), { key: ends.at(-1) ?? "", version });
-  const { kvs = [], more = false, count: left = "0" } = loaded.value ?? {};
-  const before = ends.length * pageSize;
-  const keyCell = (entry: Entry): VNode => (
-    <button class="link mono" onClick={() => open(entry)}>
-      {shown(entry.key)}
-    </button>
-  );
+  // Where each page after the first starts, and how many keys come before it.
+  const [starts, setStarts] = useState<readonly { from: string; before: number }[]>([]);
+  const { from, before = 0 } = starts.at(-1) ?? {};
+  const loaded = useLoad(() => fetchPage(prefix, from), { key: from ?? "", version });
+  const { rows = [], keyCount = 0, keysLeft = 0, next } = loaded.value ?? {};
+  const last = before + keyCount;
   return (
     <>
       <Await of={loaded}>
         {() => (
           <Table
-            rows={kvs}
+            rows={rows}
             keyOf={({ key }) => key}
             empty={prefix === "" ? "This cluster has no keys yet." : "No keys have this prefix."}
-            columns={[
-              { name: "Key", look: "half", cell: keyCell },
-              {
-                name: "Value",
-                look: "half",
-                cell: ({ value }) => <span class="mono muted">{shown(value)}</span>,
-              },
-              {
-                name: "Revision",
-                look: "number extra",
-                cell: (entry) => count(BigInt(entry.mod_revision)),
-              },
-            ]}
+            columns={columnsFor(open)}
           />
         )}
       </Await>
       <Pager
-        back={ends.length > 0 && (() => setEnds(ends.slice(0, -1)))}
-        next={more && (() => setEnds([...ends, kvs.at(-1)?.key ?? ""]))}
+        back={starts.length > 0 && (() => setStarts(starts.slice(0, -1)))}
+        next={next !== undefined && (() => setStarts([...starts, { from: next, before: last }]))}
       >
-        {kvs.length > 0 &&
-          `${count(before + 1)}–${count(before + kvs.length)} of ${counted(before + Number(left), "key")}`}
+        {rows.length > 0 &&
+          `${count(before + 1)}–${count(last)} of ${counted(Math.max(last, before + keysLeft), "key")}`}
       </Pager>
     </>
   );
+}
+
+function columnsFor(open: (entry: Entry) => void): readonly Column<Row>[] {
+  const key = (row: Row): VNode =>
+    row.kind === "folder" ? (
+      <a class="mono folder" href={href("data", decode(row.key) ?? "")}>
+        {shown(row.key)}
+      </a>
+    ) : (
+      <button class="link mono" onClick={() => open(row)}>
+        {shown(row.key)}
+      </button>
+    );
+  return [
+    { name: "Key", look: "half", cell: key },
+    { name: "Value", look: "half line", cell: contentOf },
+    {
+      name: "Revision",
+      look: "number extra",
+      cell: (row) => row.kind === "key" && count(BigInt(row.mod_revision)),
+    },
+  ];
+}
+
+function contentOf(row: Row): VNode {
+  if (row.kind === "key") return <Value base64={row.value} />;
+  return (
+    <span class="muted">
+      {counted(row.keyCount, "key")} {row.isInternal && <Badge>Internal</Badge>}
+    </span>
+  );
+}
+
+/** The start of a text, or the size of a long value that is not text. */
+function Value({ base64 = "" }: { base64: string | undefined }): VNode {
+  const text = shown(base64, 80);
+  const isBinary = base64.length > 12 && /\\x(?!0[9d])/.test(text) && decode(base64) === undefined;
+  if (!isBinary) return <span class="mono muted">{text}</span>;
+  return <span class="muted">Binary, {byteSize(atob(base64).length)}</span>;
 }
 
 function Changes({ changes, empty }: { changes: readonly Change[]; empty: string }): VNode {
@@ -209,7 +211,7 @@ function Changes({ changes, empty }: { changes: readonly Change[]; empty: string
           <Badge tone={type === "DELETE" ? "bad" : "good"}>
             {type === "DELETE" ? "Delete" : "Put"}
           </Badge>{" "}
-          <code>{shown(kv.key, 60)}</code> <span class="mono muted">{shown(kv.value, 60)}</span>
+          <code>{shown(kv.key, 60)}</code> <Value base64={kv.value} />
         </li>
       ))}
     </ul>

@@ -24,6 +24,7 @@ export function TxList(props: { query?: string; empty: string; first?: number })
   // New blocks move the first page only.
   const top = useRef(0n);
   const size = first ?? 20;
+  const isReady = height.value > 0n;
   const loaded = useLoad(
     async () => {
       if (page === 1) top.current = height.value;
@@ -33,10 +34,11 @@ export function TxList(props: { query?: string; empty: string; first?: number })
       const { describeTx } = await import("../chain/describe.ts");
       return { total, rows: rows.map((row) => ({ ...row, ...describeTx(row) })) };
     },
-    { key: `${page} ${query}`, version: page === 1 && txHeight.value },
+    // Before the first blocks arrive the search is empty, and must not pass for the answer.
+    { key: `${page} ${query} ${isReady}`, version: page === 1 && txHeight.value },
   );
   return (
-    <Await of={loaded}>
+    <Await of={isReady ? loaded : {}}>
       {({ rows, total }) => (
         <>
           <Table rows={rows} columns={columns} keyOf={({ hash }) => hash} empty={props.empty} />

@@ -68,7 +68,8 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "tx_search",
   "validators",
 ]);
-const dataRoute = /^\/api\/data\/(?<route>kv\/(?:range|txn)|watch|sql\/query|auth\/authenticate)$/;
+const dataRoute =
+  /^\/api\/data\/(?<route>kv\/(?:range|txn)|watch|sql\/query|shards\/(?:map|list|progress)|auth\/authenticate)$/;
 
 export function createExplorerServer(parts: ExplorerParts): RpcServer {
   const handler = new Handler(parts);

@@ -65,6 +65,11 @@ const services: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "tables/dropindex": "DropIndex",
     "tables/find": "Find",
   },
+  "pyralog.cluster.v1.Shards": {
+    "shards/map": "Map",
+    "shards/list": "List",
+    "shards/progress": "Progress",
+  },
   "v3lockpb.Lock": { "lock/lock": "Lock", "lock/unlock": "Unlock" },
   "v3electionpb.Election": {
     "election/campaign": "Campaign",
