@@ -59,7 +59,7 @@ export const layers: readonly (readonly string[])[] = [
   ["node/api/ethereum", "node/api/postgres", "node/bootstrap"],
   ["node/runtime"],
   ["sdk/client", "sdk/keys", "sdk/text", "sdk/words"],
-  ["sdk/context"],
+  ["sdk/changes", "sdk/context"],
   ["sdk/files", "sdk/tx", "sdk/verify"],
   ["sdk/data", "sdk/shield", "sdk/rollup"],
   ["sdk/across", "sdk/actors", "sdk/commitments"],

@@ -45,6 +45,24 @@ const pages = new Map<string, Page>([
       load: () => import("./views/rollup.tsx"),
     },
   ],
+  [
+    "storage",
+    {
+      name: "Storage deals",
+      section: "Services",
+      needs: "chain",
+      load: () => import("./views/storage.tsx"),
+    },
+  ],
+  [
+    "bounties",
+    {
+      name: "Bounties",
+      section: "Services",
+      needs: "chain",
+      load: () => import("./views/bounties.tsx"),
+    },
+  ],
   ["data", { name: "Keys", section: "Data", needs: "node", load: () => import("./data/view.tsx") }],
   ["sql", { name: "SQL", section: "Data", needs: "node", load: () => import("./data/sql.tsx") }],
   [

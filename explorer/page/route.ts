@@ -16,3 +16,8 @@ addEventListener("hashchange", () => (route.value = read()));
 export function href(page: string, argument: string | bigint = ""): string {
   return argument === "" ? `#/${page}` : `#/${page}/${encodeURIComponent(String(argument))}`;
 }
+
+/** Returns undefined unless the argument is a number, such as a proposal's. */
+export function idIn(argument: string): bigint | undefined {
+  return /^\d{1,18}$/.test(argument) ? BigInt(argument) : undefined;
+}

@@ -140,6 +140,33 @@ export function Ago({ ms }: { ms: number }): VNode {
   return <time title={dateTime(ms)}>{text}</time>;
 }
 
+export function When({ ms }: { ms: number }): VNode {
+  return (
+    <>
+      {dateTime(ms)}{" "}
+      <span class="muted">
+        (<Ago ms={ms} />)
+      </span>
+    </>
+  );
+}
+
+export function Tabs<Name extends string>(props: {
+  names: readonly Name[];
+  chosen: Name;
+  choose: (name: Name) => void;
+}): VNode {
+  return (
+    <div class="tabs">
+      {props.names.map((name) => (
+        <button key={name} aria-pressed={name === props.chosen} onClick={() => props.choose(name)}>
+          {name}
+        </button>
+      ))}
+    </div>
+  );
+}
+
 export function Bar(props: { value: number; mark?: number; tone?: Tone }): VNode {
   const { value, mark, tone = "info" } = props;
   return (

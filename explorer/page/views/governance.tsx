@@ -1,13 +1,11 @@
-import { govWires } from "@pyralog/governance/gov";
-import { queryApp } from "@pyralog/sdk/client";
-
+import type { govWires } from "@pyralog/governance/gov";
+import { fetchProposalPage } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
-import { rpc, slowHeight, txHeight } from "../chain/head.ts";
+import { rpc } from "../chain/head.ts";
 import { named } from "../format.ts";
-import { Ago, Card, Pager, Table, Title, type Column } from "../parts/layout.tsx";
-import { Await, useLoad } from "../parts/load.tsx";
-import { href } from "../route.ts";
+import { Ago, Card, Title, type Column } from "../parts/layout.tsx";
+import { PagedTable } from "../parts/paged.tsx";
+import { href, idIn } from "../route.ts";
 import { endMsOf, Proposal, Status } from "./proposal.tsx";
 
 const columns: readonly Column<govWires.Proposal>[] = [
@@ -23,28 +21,11 @@ const columns: readonly Column<govWires.Proposal>[] = [
 
 export function View({ argument }: { argument: string }): VNode {
   if (argument === "") return <Proposals />;
-  return /^\d{1,18}$/.test(argument) ? (
-    <Proposal id={BigInt(argument)} />
-  ) : (
-    <Title text="No such proposal" />
-  );
+  const id = idIn(argument);
+  return id === undefined ? <Title text="No such proposal" /> : <Proposal id={id} />;
 }
 
 function Proposals(): VNode {
-  // The first key of each page after the first.
-  const [keys, setKeys] = useState<readonly Uint8Array[]>([]);
-  const key = keys.at(-1) ?? new Uint8Array(0);
-  const pagination = { key, offset: 0n, limit: 20n, countTotal: false, reverse: true };
-  const loaded = useLoad(
-    () =>
-      queryApp(rpc(), {
-        path: "/cosmos.gov.v1.Query/Proposals",
-        method: govWires.queryWires.Proposals,
-        request: { proposalStatus: 0, voter: "", depositor: "", pagination },
-      }),
-    { key: key.join(), version: `${slowHeight.value} ${txHeight.value}` },
-  );
-  const next = loaded.value?.pagination?.nextKey ?? new Uint8Array(0);
   const empty = (
     <>
       Nobody has proposed anything yet. Start with <code>pyralog gov propose FILE</code>.
@@ -57,19 +38,12 @@ function Proposals(): VNode {
         about="Staked tokens vote. Your vote overrides your validator's for your stake."
       />
       <Card>
-        <Await of={loaded}>
-          {({ proposals }) => (
-            <Table
-              rows={proposals}
-              columns={columns}
-              keyOf={({ id }) => String(id)}
-              empty={empty}
-            />
-          )}
-        </Await>
-        <Pager
-          back={keys.length > 0 && (() => setKeys(keys.slice(0, -1)))}
-          next={next.length > 0 && (() => setKeys([...keys, next]))}
+        <PagedTable
+          fetchPage={(page) => fetchProposalPage(rpc(), page)}
+          columns={columns}
+          keyOf={({ id }) => String(id)}
+          empty={empty}
+          reverse
         />
       </Card>
     </>

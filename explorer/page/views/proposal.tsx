@@ -6,19 +6,21 @@ import {
   fetchTally,
   fetchVotingRules,
   queryApp,
-  tryProposal,
 } from "@pyralog/sdk/client";
 import { plain } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
+import { useMemo } from "preact/hooks";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
 import { bondedStake } from "../chain/validators.ts";
-import { amounts, counted, dateTime, named, percent, share, tokens } from "../format.ts";
-import { Ago, Badge, Bar, Card, Empty, Facts, Table, Title, type Tone } from "../parts/layout.tsx";
-import { AccountLink, Words } from "../parts/links.tsx";
-import { Await, Problem, useLoad } from "../parts/load.tsx";
-import { Messages } from "../parts/messages.tsx";
+import { amounts, named, percent, share, tokens } from "../format.ts";
+import { Badge, Bar, Card, Facts, Title, When, type Tone } from "../parts/layout.tsx";
+import { AccountLink } from "../parts/links.tsx";
+import { Await, useLoad } from "../parts/load.tsx";
+import { renderMarkdown } from "../parts/markdown.ts";
+import { outsideLink } from "../parts/outside-link.ts";
 import { href } from "../route.ts";
 import { ask, voteNames, wallet } from "../wallet/state.ts";
+import { Changes } from "./proposal-changes.tsx";
 
 interface Standing {
   readonly proposal: govWires.Proposal;
@@ -34,7 +36,6 @@ const statuses = new Map<number, readonly [string, Tone]>([
   [rejected, ["Rejected", "bad"]],
   [failed, ["Failed", "bad"]],
 ]);
-const changesMax = 50;
 
 export function Status({ proposal }: { proposal: govWires.Proposal }): VNode {
   const [name, tone] = statuses.get(proposal.status) ?? ["Unknown", "plain"];
@@ -65,13 +66,19 @@ export function Proposal({ id }: { id: bigint }): VNode {
       </Title>
       <Await of={loaded}>
         {(standing) => (
-          <>
-            <div class="pair">
+          <div class="pair aside">
+            <div class="column">
               <Summary {...standing} />
+              <Changes
+                id={id}
+                messages={standing.proposal.messages}
+                isOpen={standing.proposal.status <= voting}
+              />
+            </div>
+            <div class="column">
               <Tally {...standing} />
             </div>
-            <Changes proposal={standing.proposal} />
-          </>
+          </div>
         )}
       </Await>
     </>
@@ -81,21 +88,18 @@ export function Proposal({ id }: { id: bigint }): VNode {
 function Summary({ proposal, rules }: Standing): VNode {
   const needed = amounts(proposal.expedited ? rules.expeditedMinDeposit : rules.minDeposit);
   const paid = amounts(proposal.totalDeposit);
+  const text = useMemo(() => renderMarkdown(proposal.summary), [proposal.summary]);
   return (
     <Card title="Summary">
-      <p class="text note">{proposal.summary}</p>
+      <div class="markdown">{text}</div>
       <Facts
         of={{
           Proposer: <AccountLink address={proposal.proposer} />,
           Deposit:
             proposal.status === deposit ? `${paid} of the ${needed} that start the vote` : paid,
-          End: (
-            <>
-              {dateTime(endMsOf(proposal))} (<Ago ms={endMsOf(proposal)} />)
-            </>
-          ),
+          End: <When ms={endMsOf(proposal)} />,
           Expedited: proposal.expedited ? "Yes" : undefined,
-          Metadata: plain(proposal.metadata),
+          Metadata: outsideLink(plain(proposal.metadata)),
           Failure: proposal.failedReason,
         }}
       />
@@ -200,63 +204,5 @@ function Vote({ id }: { id: bigint }): VNode {
         </p>
       )}
     </div>
-  );
-}
-
-function Changes({ proposal }: { proposal: govWires.Proposal }): VNode {
-  const isOpen = proposal.status <= voting;
-  const loaded = useLoad(
-    async () => {
-      const [{ say }, { describeChange }] = await Promise.all([
-        import("../chain/describe.ts"),
-        import("../chain/changes.ts"),
-      ]);
-      const isTried = isOpen && proposal.messages.length > 0;
-      const tried = isTried
-        ? await tryProposal(rpc(), { proposalId: proposal.id, messages: [] })
-        : undefined;
-      const rows = tried?.changes
-        .flatMap((change) => describeChange(change, proposal.messages))
-        .map((row, at) => ({ ...row, at }));
-      return { messages: proposal.messages.map(say), tried, rows: rows ?? [] };
-    },
-    { version: isOpen },
-  );
-  return (
-    <Card title={isOpen ? "What it would change" : "What it proposed"}>
-      <Await of={loaded}>
-        {({ messages, tried, rows }) => (
-          <>
-            {messages.length === 0 ? (
-              <Empty>It is a text proposal: the chain executes nothing.</Empty>
-            ) : (
-              <Messages messages={messages} />
-            )}
-            {tried !== undefined && tried.failedReason !== "" && (
-              <Problem
-                text={`Executed now, it would fail and change nothing: ${tried.failedReason}`}
-              />
-            )}
-            {tried?.failedReason === "" && (
-              <div class="stacked">
-                <p class="muted note">
-                  Executed now, it would change {counted(rows.length, "value")}.
-                </p>
-                <Table
-                  rows={rows.slice(0, changesMax)}
-                  keyOf={({ at }) => String(at)}
-                  empty=""
-                  columns={[
-                    { name: "State", cell: ({ what }) => <Words text={what} /> },
-                    { name: "Before", look: "half", cell: ({ before }) => <code>{before}</code> },
-                    { name: "After", look: "half", cell: ({ after }) => <code>{after}</code> },
-                  ]}
-                />
-              </div>
-            )}
-          </>
-        )}
-      </Await>
-    </Card>
   );
 }

@@ -50,3 +50,11 @@ export { simulateTx } from "./simulate-tx.ts";
 export { waitForSigned } from "./wait-for-signed.ts";
 export { waitForTx } from "./wait-for-tx.ts";
 export { runSearch, sendStamped } from "./send-stamped.ts";
+export {
+  fetchBountyPage,
+  fetchContractPage,
+  fetchDealPage,
+  fetchDelegatorPage,
+  fetchProposalPage,
+  type ListPage,
+} from "./queries/fetch-lists.ts";

@@ -162,7 +162,7 @@ function signing(): void {
     await visitor.sees(proposal.title);
     await visitor.audit("governance");
     await visitor.presses(proposal.title);
-    await visitor.finds("tr:has-text('max_validators'):has-text('16'):has-text('20')");
+    await visitor.finds("tr:has-text('Staking: max validators'):has-text('16'):has-text('20')");
     for (const rule of ["quorum 33.4%", "threshold 50%", "rejected above 33.4%"]) {
       await visitor.sees(rule);
     }

@@ -89,7 +89,11 @@ describe("pyralog gov and cluster", () => {
     const path = paying();
     const tried = await show((context) => tryOut(context, path));
     assert.match(tried, /would pass, and change 3 values/);
-    assert.match(tried, new RegExp(`^${alice}: 1,000 PYR\n {2}becomes 1,000\\.0+5 PYR$`, "m"));
+    assert.match(tried, /^Community pool: [\d.,]+ PYR\n {2}becomes [\d.,]+ PYR$/m);
+    assert.match(
+      tried,
+      new RegExp(`^Balance of ${alice}: 1,000 PYR\n {2}becomes 1,000\\.0+5 PYR$`, "m"),
+    );
     const said = await sign("alice", (context) =>
       propose(context, { file: path, deposit: undefined }),
     );
