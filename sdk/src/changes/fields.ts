@@ -67,7 +67,7 @@ function percentWords({ isDecimal }: JsonField, value: unknown): string {
   const isAtomics = isDecimal || value instanceof Uint8Array;
   const text = value instanceof Uint8Array ? latin1FromBytes(value) : String(value);
   const [, whole, part = ""] = /^(\d+)(?:\.(\d+))?$/.exec(isAtomics ? withPoint(text) : text) ?? [];
-  if (whole === undefined) return text;
+  if (whole === undefined) return text === "" ? "none" : text;
   const rest = part.slice(2).replace(/0+$/, "");
   return `${BigInt(whole + part.padEnd(2, "0").slice(0, 2))}${rest === "" ? "" : `.${rest}`}%`;
 }
