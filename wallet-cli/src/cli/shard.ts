@@ -53,12 +53,21 @@ export function defineShard(group: Command): void {
         commands.skipShard(context, { shard, ...placeIn(own) }),
       ),
     );
+  defineBalance(group);
+}
+
+function defineBalance(group: Command): void {
   atPlace(group.command("balance"))
     .description("propose moves from size and write rate, and make them when confirmed")
+    .option("--split", "also propose moves of key ranges that are not prefixes")
     .option("--auto <on|off>", "let the cluster split and move ranges by itself")
     .action(
       run(({ commands, context, own }) =>
-        commands.balanceShards(context, { auto: givenIn(own["auto"]), ...placeIn(own) }),
+        commands.balanceShards(context, {
+          auto: givenIn(own["auto"]),
+          splits: own["split"] === true,
+          ...placeIn(own),
+        }),
       ),
     );
 }

@@ -172,6 +172,8 @@ export const shardRequestWire = message("pyralog.cluster.v1.ShardRequest", {
   drains: bool(7),
   /** `on` or `off`: `Balance` switches the balancer, and plans nothing. */
   auto: string(8),
+  /** `Balance` may plan moves of key ranges that are not prefixes. */
+  splits: bool(9),
 });
 export type ShardRequest = MessageValue<typeof shardRequestWire>;
 

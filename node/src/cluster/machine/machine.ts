@@ -141,8 +141,9 @@ export class KeyValueMachine {
       wakeWatches: () => this.#watches.wakeAll(),
     };
     this.replicas = new Replicas(host, storage);
+    const { replicas, reads, across, auth } = this;
     this.shards = new ShardMachine(
-      { ...host, replicas: this.replicas, reads: this.reads, across: this.across },
+      { ...host, replicas, reads, across, auth, appliedIndex: () => this.#appliedIndex },
       () => this.#watches,
     );
     const stores = [this.replicas.log.store.storage, this.#versions.storage];

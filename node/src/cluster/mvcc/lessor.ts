@@ -200,14 +200,19 @@ export class Lessor {
   }
 
   grant({ id, ttl }: etcd.LeaseGrantRequest, grantedAt: number): Result<Lease, ClusterError> {
-    if (id === 0n) return refused(new ClusterError("LEASE_NOT_FOUND"));
-    if (ttl > ttlMax) return refused(new ClusterError("LEASE_TTL_TOO_LARGE"));
-    if (this.#leases.has(id) || this.#over.has(id))
-      return refused(new ClusterError("LEASE_EXISTS"));
+    const error = this.checkGrant({ id, ttl });
+    if (error !== undefined) return refused(error);
     const lease = { id, ttl: Math.max(Number(ttl), this.#ttlMin), remainingTtl: 0, grantedAt };
     this.#save(lease);
     for (const changed of this.#observers) changed(id);
     return ok(lease);
+  }
+
+  checkGrant({ id, ttl }: etcd.LeaseGrantRequest): ClusterError | undefined {
+    if (id === 0n) return new ClusterError("LEASE_NOT_FOUND");
+    if (ttl > ttlMax) return new ClusterError("LEASE_TTL_TOO_LARGE");
+    const isUsed = this.#leases.has(id) || this.#over.has(id);
+    return isUsed ? new ClusterError("LEASE_EXISTS") : undefined;
   }
 
   /** Adds a copy of another shard's lease, or changes how a lease is shared. */

@@ -38,7 +38,7 @@ import {
   loadShardState,
   saveShardState,
 } from "./shard-commands.ts";
-import { measureShard } from "./shard-load.ts";
+import { measureShard, type Measuring } from "./shard-load.ts";
 import type { ShardState } from "./shards.ts";
 import { Sweeps } from "./sweeps.ts";
 import { tidy } from "./tidy.ts";
@@ -181,8 +181,8 @@ export class Replicas {
     return error === undefined ? ok(emptyBytes) : refused(error);
   }
 
-  measure(written: ReadonlyMap<string, number>): Work<readonly etcd.PrefixLoad[]> {
-    return measureShard(this.#context, written);
+  measure(measuring: Measuring): Work<readonly etcd.PrefixLoad[]> {
+    return measureShard(this.#context, measuring);
   }
 
   keysOf({ range }: Replica): number {

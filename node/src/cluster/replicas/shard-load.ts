@@ -1,21 +1,26 @@
 /** Measures the prefixes of this shard, for `shard list`. */
 import { bytesFromLatin1, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { endless } from "#cluster/mvcc";
+import { endless, isInside, type KeyRange } from "#cluster/mvcc";
 import { isOverlapping, rootRange } from "./assignments.ts";
 import { eachKey, type Context } from "./context.ts";
 import { replicaLimits } from "./limits.ts";
 import { rangeOfPrefix } from "./replica.ts";
 
+export interface Measuring {
+  readonly written: ReadonlyMap<string, number>;
+  readonly copies: readonly KeyRange[];
+}
+
 type Load = { -readonly [Name in keyof etcd.PrefixLoad]: etcd.PrefixLoad[Name] };
 
 /**
- * `written` counts the writes of each key during a sample.
+ * `written` counts the writes of each key during a sample. `copies` are left out.
  * @yields between batches of keys
  */
 export function* measureShard(
   context: Context,
-  written: ReadonlyMap<string, number>,
+  { written, copies }: Measuring,
 ): Work<readonly etcd.PrefixLoad[]> {
   const { routes } = context;
   const { shards } = routes;
@@ -45,6 +50,7 @@ export function* measureShard(
   yield* eachKey(context, {
     range: { from: "", to: endless },
     visit({ history: { key }, bytes }) {
+      if (copies.some((range) => isInside(range, key))) return;
       const load = loadAt(key);
       load.keys++;
       load.bytes += bytes;

@@ -46,6 +46,7 @@ export type { Moves } from "./moves/moves.ts";
 export { sharedLeaseLimits } from "./leases/limits.ts";
 export {
   attachPartWire,
+  grantPartWire,
   leaseCommandWire,
   leaseRecordsWire,
   leaseRecordWire,

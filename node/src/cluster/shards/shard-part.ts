@@ -1,5 +1,6 @@
 import type { Result, Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
+import type { Auth } from "#cluster/auth";
 import type { ClusterError, SnapshotReads } from "#cluster/mvcc";
 import type { Host, Replicas } from "#cluster/replicas";
 import type { ChainVote } from "./commit/messages.ts";
@@ -21,6 +22,9 @@ export interface ShardHost extends Host {
   readonly replicas: Replicas;
   readonly reservations: Reservations;
   readonly reads: SnapshotReads;
+  readonly auth: Pick<Auth, "isEnabled" | "revision" | "access">;
+  /** The index of the entry that is being applied. */
+  readonly appliedIndex: () => number;
   /** The state of cross-cluster transactions. */
   readonly across: Pick<Host, "lockOf"> & {
     isVoting(id: bigint): boolean;

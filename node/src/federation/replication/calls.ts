@@ -1,4 +1,5 @@
 /** Calls to other clusters: a stream to each, opened on demand, and more for many watches. */
+import { emptyBytes } from "@pyralog/chain/base";
 import { ClusterError, storedRules } from "#cluster/mvcc";
 import { LinkError, type ClusterStream } from "#ports";
 import { linkLimits } from "./limits.ts";
@@ -6,7 +7,12 @@ import { callWire, replyWire, requestWire, type Call, type Reply } from "./messa
 import { errorFrom, type Parts } from "./parts.ts";
 
 interface Connection {
+  readonly cluster: string;
   readonly stream: ClusterStream;
+  /** Counted in ticks, so that a pause of this process is not taken for the peer's. */
+  silentMs: number;
+  /** The calls that may take longer than a client's request, and so outlast a silence. */
+  readonly patient: Set<number>;
   /** A callback gets undefined if the stream ends. */
   readonly waiting: Map<number, (reply: Reply | undefined) => void>;
 }
@@ -29,6 +35,9 @@ export interface Lane {
 export class Calls {
   readonly #parts: Parts;
   readonly #connections = new Map<string, Promise<Connection>>();
+  readonly #open = new Set<Connection>();
+  /** Dials that have outlasted a request, with their shards. */
+  readonly #stuck = new Map<Promise<Connection>, string>();
   /** By cluster, and then by lane. */
   readonly #polls = new Map<string, Set<Lane>[]>();
   #number = 0;
@@ -43,15 +52,17 @@ export class Calls {
    */
   async call({ cluster, call, timeoutMs, lane = 0 }: Asked): Promise<Uint8Array> {
     const endMs = this.#parts.monotonicMs + timeoutMs;
-    const connection = await this.#parts.within(timeoutMs, this.#connect(cluster, lane));
+    const isPatient = timeoutMs > linkLimits.forwardMsMax || !this.#isShard(cluster);
+    const opening = this.#connect(cluster, lane);
+    const connection = await (isPatient
+      ? this.#parts.within(timeoutMs, opening)
+      : this.#dialed({ cluster, opening, timeoutMs }));
     if (connection === undefined) throw new LinkError({ code: "CLUSTER_UNREACHABLE" });
-    const { stream, waiting } = connection;
+    const { stream, waiting, patient } = connection;
     if (waiting.size >= linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
     const number = ++this.#number;
-    const frame = requestWire.encode({
-      ...requestWire.empty(),
-      call: { ...callWire.empty(), ...call, number },
-    });
+    const frame = frameOf({ ...call, number });
+    if (isPatient) patient.add(number);
     const answered = new Promise<Reply | undefined>((resolve, reject) => {
       waiting.set(number, resolve);
       stream.send(frame).catch(reject);
@@ -65,7 +76,26 @@ export class Calls {
       throw errorFrom(reply);
     } finally {
       waiting.delete(number);
+      patient.delete(number);
     }
+  }
+
+  /** Probes a shard that leaves calls unanswered, and fails them if it answers nothing at all. */
+  tick(): void {
+    for (const connection of this.#open) {
+      const { cluster, stream, waiting, patient } = connection;
+      if (waiting.size === 0 || !this.#isShard(cluster)) continue;
+      connection.silentMs += linkLimits.tickMs;
+      if (connection.silentMs === linkLimits.probeMs) this.#parts.spawn(stream.send(probe));
+      if (!isSilent(connection)) continue;
+      for (const [number, resolve] of waiting) if (!patient.has(number)) resolve(undefined);
+    }
+  }
+
+  /** Whether the shard has stopped answering on a stream, or leaves a dial unanswered. */
+  isSilent(cluster: string): boolean {
+    if ([...this.#stuck.values()].includes(cluster)) return true;
+    return [...this.#open].some((one) => one.cluster === cluster && isSilent(one));
   }
 
   /** A poll stays in flight for seconds, so watches must not take the room of other calls. */
@@ -86,23 +116,73 @@ export class Calls {
     }
   }
 
+  /** Gives up when a silence since the start of the request would, but waits a moment at least. */
+  async #dialed({
+    cluster,
+    opening,
+    timeoutMs,
+  }: Pick<Asked, "cluster" | "timeoutMs"> & { readonly opening: Promise<Connection> }): Promise<
+    Connection | undefined
+  > {
+    if (this.#stuck.has(opening)) return undefined;
+    const { forwardMsMax, silentMsMax, probeMs } = linkLimits;
+    const waitMs = Math.max(timeoutMs - forwardMsMax + silentMsMax, Math.min(timeoutMs, probeMs));
+    const connection = await this.#parts.within(waitMs, opening);
+    if (connection !== undefined) return isSilent(connection) ? undefined : connection;
+    if (waitMs < silentMsMax - probeMs) return undefined;
+    this.#stuck.set(opening, cluster);
+    this.#parts.spawn(opening.finally(() => this.#stuck.delete(opening)));
+    return undefined;
+  }
+
+  #isShard(cluster: string): boolean {
+    const { shards } = this.#parts.replicas.routes;
+    return shards.isUnified && shards.get(cluster) !== undefined;
+  }
+
+  async #listen(connection: Connection): Promise<void> {
+    this.#open.add(connection);
+    await listen(connection).finally(() => this.#open.delete(connection));
+  }
+
   #connect(cluster: string, lane: number): Promise<Connection> {
     const name = `${lane} ${cluster}`;
     let opening = this.#connections.get(name);
     if (opening === undefined) {
       opening = this.#parts.given.network
         .then((network) => network.open(cluster))
-        .then((stream) => ({ stream, waiting: new Map() }));
+        .then((stream) => ({
+          cluster,
+          stream,
+          waiting: new Map(),
+          patient: new Set(),
+          silentMs: 0,
+        }));
       this.#connections.set(name, opening);
-      this.#parts.spawn(opening.then(listen).finally(() => this.#connections.delete(name)));
+      this.#parts.spawn(
+        opening.then((one) => this.#listen(one)).finally(() => this.#connections.delete(name)),
+      );
     }
     return opening;
   }
 }
 
-async function listen({ stream, waiting }: Connection): Promise<void> {
+function frameOf(call: Partial<Call>): Uint8Array {
+  return requestWire.encode({ ...requestWire.empty(), call: { ...callWire.empty(), ...call } });
+}
+
+/** No handler has its topic, so a shard refuses it at once. */
+const probe = frameOf({ topic: { topic: "", body: emptyBytes, isEntry: false, revisionFloor: 0 } });
+
+function isSilent({ silentMs }: Connection): boolean {
+  return silentMs >= linkLimits.silentMsMax;
+}
+
+async function listen(connection: Connection): Promise<void> {
+  const { stream, waiting } = connection;
   try {
     for (let frame; (frame = await stream.receive()) !== undefined;) {
+      connection.silentMs = 0;
       const reply = replyWire.decode(frame, storedRules);
       waiting.get(reply.number)?.(reply);
     }

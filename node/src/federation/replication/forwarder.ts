@@ -110,7 +110,8 @@ export class Forwarder {
         }
         mayHaveArrived ||= isTransient && call.write !== undefined;
         if (!mayHaveArrived) throw new ClusterError("REPLICA_UNREACHABLE", name);
-        if (this.#parts.monotonicMs >= endMs) throw new ClusterError("REPLICA_IN_DOUBT", name);
+        const isOver = this.#parts.monotonicMs >= endMs || this.#calls.isSilent(cluster);
+        if (isOver) throw new ClusterError("REPLICA_IN_DOUBT", name);
         await this.#parts.sleep(linkLimits.retryMs);
         continue;
       }

@@ -19,6 +19,9 @@ export const linkLimits = Object.freeze({
   answerMsMax: 30_000,
   /** A forwarded request with all its retries; below the data API's own timeout. */
   forwardMsMax: 6_500,
+  /** A shard that answers no call is probed, and is given up before etcdctl's default timeout. */
+  probeMs: 1_000,
+  silentMsMax: 4_000,
   retryMs: 50,
   /** A home answers a remote watch's poll after this long without events. */
   watchPollMs: 5_000,

@@ -265,6 +265,7 @@ export class Replicator {
     parts.wakeAll();
     if (parts.replicas.isAlone || !parts.isLeader) this.#leadingSinceMs = undefined;
     else this.#lead();
+    this.#calls.tick();
     this.sharding.tick();
     this.#snapshotStreams.tick();
     this.#cancelTick = parts.given.timers.after(linkLimits.tickMs, () => this.#tick());

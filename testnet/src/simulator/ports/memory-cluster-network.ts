@@ -30,6 +30,8 @@ export class MemoryClusterNetwork {
   readonly #known = new Map<ClusterId, ClusterName>();
   readonly #links = new Set<Link>();
   #isCut: (one: ClusterId, other: ClusterId) => boolean = () => false;
+  #isStalled: (cluster: ClusterId) => boolean = () => false;
+  readonly #stalled: (() => void)[] = [];
   #opened = 0;
 
   constructor(options: { readonly timers: Timers; readonly delayMs?: () => number }) {
@@ -44,7 +46,12 @@ export class MemoryClusterNetwork {
     this.#known.set(self.id, self);
     return {
       self,
-      open: async (cluster) => this.#open(member, cluster),
+      open: async (cluster) => {
+        if ([self.id, cluster].some(this.#isStalled)) {
+          await new Promise<void>((resolve) => this.#stalled.push(resolve));
+        }
+        return this.#open(member, cluster);
+      },
       accept: (handler) => void (member.handler = handler),
       resolve: async (text) => this.#resolve(text),
       leave: () => {
@@ -60,8 +67,15 @@ export class MemoryClusterNetwork {
     this.#break(({ members: [one, other] }) => this.#isCut(one.self.id, other.self.id));
   }
 
+  /** Holds back such clusters' frames and new streams without an error, as lost packets do. */
+  stall(isStalled: (cluster: ClusterId) => boolean): void {
+    this.#isStalled = isStalled;
+  }
+
   heal(): void {
     this.#isCut = () => false;
+    this.#isStalled = () => false;
+    for (const run of this.#stalled.splice(0)) run();
   }
 
   #break(isHit: (link: Link) => boolean): void {
@@ -87,7 +101,10 @@ export class MemoryClusterNetwork {
     if (to === undefined || !this.#members.has(from) || this.#isCut(from.self.id, cluster)) {
       throw new LinkError({ code: "CLUSTER_UNREACHABLE", facts: { cluster } });
     }
-    const later = (run: () => void): void => void this.#timers.after(this.#delayMs(), run);
+    const later = (run: () => void): void => {
+      if ([from.self.id, cluster].some(this.#isStalled)) this.#stalled.push(run);
+      else this.#timers.after(this.#delayMs(), run);
+    };
     const [there, back] = [new Pipe(later), new Pipe(later)];
     const link: Link = { members: [from, to], pipes: [there, back] };
     this.#links.add(link);

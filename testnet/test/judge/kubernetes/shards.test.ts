@@ -89,7 +89,7 @@ async function change(resource, isOver) {
 async function moveAround() {
   await shard("move", keyOf("configmaps", "g"), "s2", "--end", keyOf("secrets", "m"));
   await shard("move", "/registry/", "s1");
-  const { moves } = await shard("balance");
+  const { moves } = await shard("balance", "--split");
   assert.ok(moves.length > 0);
   await shard("move", keyOf("secrets", "p"), "s2", "--from-key");
   await shard("move", keyOf("configmaps"), "s2");

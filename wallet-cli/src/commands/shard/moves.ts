@@ -63,13 +63,15 @@ export async function drainShard(context: Context, asked: Named): Promise<void> 
 
 export async function balanceShards(
   context: Context,
-  asked: DataPlace & { readonly auto?: string | undefined },
+  asked: DataPlace & { readonly auto?: string | undefined; readonly splits?: boolean },
 ): Promise<void> {
+  const { splits = false } = asked;
+  if (splits && asked.auto !== undefined) throw usage("leave --split out: --auto always splits");
   if (asked.auto !== undefined) return switchBalancer(context, { ...asked, auto: asked.auto });
   const place = { ...asked, password: (await accessOf(context, asked)).user?.password };
   const { map, loads, plan } = await administer(context, {
     place,
-    work: (node) => node.call(shardMethods.balance, { ...blank, sampleMs }),
+    work: (node) => node.call(shardMethods.balance, { ...blank, sampleMs, splits }),
   });
   for (const { shard } of loads.filter(({ isReachable }) => !isReachable)) {
     context.output.say(plain(`${nameIn(map, shard)} is unreachable, and is left out.`));
@@ -84,7 +86,8 @@ export async function balanceShards(
   );
   const table = tableFromRows(["prefix", "from", "to", "bytes", "writes/s"], rows);
   if (moves.length === 0 || context.options.dryRun === true) {
-    const text = moves.length === 0 ? "No move would improve the balance." : table;
+    const hint = splits ? "" : " To consider key ranges too, add --split.";
+    const text = moves.length === 0 ? `No move would improve the balance.${hint}` : table;
     return context.output.answer({ json: { moves, applied: false }, text });
   }
   context.output.say(table);

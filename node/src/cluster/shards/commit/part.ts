@@ -12,6 +12,7 @@ export const partKind = {
   attachLeases: 20,
   revokeLease: 21,
   bulkBatch: 22,
+  grantLease: 23,
 } as const;
 
 /** Read locks are shared. Only write locks make reads and watches wait. */

@@ -1,5 +1,6 @@
 /** A lease's keys on one shard. Those outside its ranges are copies that a move makes or leaves. */
 import { defined, type Work } from "@pyralog/chain/base";
+import { checkLeaseKeys } from "#cluster/auth";
 import { ClusterError, deleteKey, keysPerStep, type KeyRange } from "#cluster/mvcc";
 import type { ShardHost } from "../shard-part.ts";
 import { ownRanges, releasedRange } from "./host.ts";
@@ -23,6 +24,20 @@ export function* keysIn(
     if (key >= range.to) return;
     yield key;
   }
+}
+
+export interface LeaseUse {
+  readonly id: bigint;
+  /** Empty for an administrator. */
+  readonly user: string;
+  readonly kind: "read" | "write";
+}
+
+/** Refuses a user who lacks the permission for one of the lease's keys here. */
+export function checkUse({ auth, keyspace }: ShardHost, use: LeaseUse): ClusterError | undefined {
+  if (use.user === "" || !auth.isEnabled) return undefined;
+  const who = { username: use.user, authRevision: auth.revision };
+  return checkLeaseKeys({ access: auth.access, who, leases: keyspace.leases }, use);
 }
 
 /** Refuses a lease with keys that have left this shard, and may not have arrived at the next. */

@@ -41,7 +41,17 @@ export type AttachBody = MessageValue<typeof attachPartWire>;
 export const revokePartWire = message("pyralog.shards.RevokePart", {
   /** As its home has it. */
   lease: embedded(1, leaseRecordWire),
+  /** Who must have permission for the lease's keys; empty if nobody need. */
+  user: string(2),
 });
+
+/** The same on all shards that answer. The home decides. */
+export const grantPartWire = message("pyralog.shards.GrantPart", {
+  home: string(1),
+  id: int64(2),
+  ttl: int64(3),
+});
+export type GrantBody = MessageValue<typeof grantPartWire>;
 
 export const revokeVoteWire = message("pyralog.shards.RevokeVote", {
   mapVersion: safeUint64(1),

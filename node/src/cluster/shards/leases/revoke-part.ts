@@ -5,17 +5,18 @@ import type { Decision } from "../commit/messages.ts";
 import { leaseLock, type Locks, type Part } from "../commit/part.ts";
 import type { ShardHost } from "../shard-part.ts";
 import { placeOf } from "./host.ts";
-import { checkSettled, deleteIn, keysIn, rangesOf, removeLease } from "./lease-keys.ts";
+import { checkSettled, checkUse, deleteIn, keysIn, rangesOf, removeLease } from "./lease-keys.ts";
 import { sharedLeaseLimits } from "./limits.ts";
 import { revokePartWire, revokeVoteWire, type LeaseRecord } from "./messages.ts";
 
 export class RevokePart implements Part {
   readonly #host: ShardHost;
   readonly #lease: LeaseRecord;
+  readonly #user: string;
 
   constructor(host: ShardHost, body: Uint8Array) {
     this.#host = host;
-    this.#lease = revokePartWire.decode(body, storedRules).lease;
+    ({ lease: this.#lease, user: this.#user } = revokePartWire.decode(body, storedRules));
   }
 
   locks(): Locks {
@@ -34,7 +35,9 @@ export class RevokePart implements Part {
 
   *vote(): Work<Result<Uint8Array, ClusterError>> {
     const { id } = this.#lease;
-    const error = this.#checkHome() ?? checkSettled(this.#host, id);
+    // The lease's lock keeps further keys from it, so this check is final.
+    const use = { id, user: this.#isHeld ? this.#user : "", kind: "write" } as const;
+    const error = this.#checkHome() ?? checkSettled(this.#host, id) ?? checkUse(this.#host, use);
     if (error !== undefined) return refused(error);
     const runs = [];
     for (const range of this.#ranges()) {

@@ -5,6 +5,7 @@
 import { emptyBytes, latin1FromBytes, ok, type Result, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
+  keysOfRange,
   sharingOf,
   storedRules,
   type ClusterError,
@@ -15,8 +16,17 @@ import type { Commits } from "../commit/commits.ts";
 import { leaseLock, partKind } from "../commit/part.ts";
 import { adopt, AttachPart } from "./attach-part.ts";
 import type { ShardHost, ShardPart } from "../shard-part.ts";
+import { GrantPart } from "./grant-part.ts";
 import { placeOf } from "./host.ts";
-import { checkSettled, deleteIn, keysIn, rangesOf, removeLease } from "./lease-keys.ts";
+import {
+  checkSettled,
+  checkUse,
+  deleteIn,
+  keysIn,
+  rangesOf,
+  removeLease,
+  type LeaseUse,
+} from "./lease-keys.ts";
 import { leaseCommandWire, type LeaseRecord } from "./messages.ts";
 import { RevokePart } from "./revoke-part.ts";
 
@@ -28,6 +38,7 @@ export class SharedLeases implements ShardPart {
     this.#host = host;
     this.#commits = commits;
     commits.register(partKind.attachLeases, (body) => new AttachPart(host, body));
+    commits.register(partKind.grantLease, (body) => new GrantPart(host, body));
     commits.register(partKind.revokeLease, (body) => new RevokePart(host, body));
   }
 
@@ -55,6 +66,25 @@ export class SharedLeases implements ShardPart {
     const keys = versions.map(({ record }) => etcd.keyValueWire.decode(record).key);
     const ids = new Set(keys.map((key) => leases.leaseOf(latin1FromBytes(key))));
     return [...ids].flatMap((id) => this.recordOf(id) ?? []);
+  }
+
+  checkUse(use: LeaseUse): ClusterError | undefined {
+    return checkUse(this.#host, use);
+  }
+
+  /** Refuses while a part, prepared by that revision, may attach a key that the user lacks. */
+  checkAttached(
+    { id, user: username }: Omit<LeaseUse, "kind">,
+    revision: number,
+  ): ClusterError | undefined {
+    const { auth } = this.#host;
+    const [lock, who] = [leaseLock(id), { username, authRevision: auth.revision }];
+    for (const { reservation, reads, writes } of this.#commits.prepared.all()) {
+      if (reservation > revision || !reads.some(({ from }) => from === lock.from)) continue;
+      const denied = writes.find((range) => auth.access.write(who, keysOfRange(range)));
+      if (denied !== undefined) return this.#commits.lockOf(denied);
+    }
+    return undefined;
   }
 
   checkSettled(id: bigint): ClusterError | undefined {

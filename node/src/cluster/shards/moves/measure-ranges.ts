@@ -1,5 +1,5 @@
 /** Cuts this shard's keys into ranges of similar size and load, for the balancer. */
-import type { Work } from "@pyralog/chain/base";
+import { latin1FromBytes, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { endless, type KeyHistory, type KeyRange, type Versions } from "#cluster/mvcc";
 import {
@@ -23,17 +23,20 @@ type Sums = Record<"keys" | "bytes" | "writes", number>;
 
 /**
  * The ranges cover all that the shard owns, in order. A top-level directory such as `/orders/`
- * begins and ends one, so that it can move as a prefix.
+ * begins and ends one, as an assigned prefix does, so that it can move as a prefix.
  * @yields between batches of keys
  */
 export function* measureRanges(given: Given): Work<readonly etcd.RangeLoad[]> {
   const { routes } = given;
   const { shards } = routes;
   const fixed = [rootRange, ...routes.all.map(({ range }) => range)];
+  const assigned = shards.state.map.assignments.map(({ prefix }) =>
+    rangeOfPrefix(latin1FromBytes(prefix)),
+  );
   const cutter = new Cutter(given);
   for (const { range, shard } of shards.piecesOf({ from: "", to: endless })) {
     if (shard.id !== shards.state.self) continue;
-    for (const part of cutAt(range, fixed)) {
+    for (const part of cutAt(range, [...fixed, ...assigned])) {
       yield* cutter.cutUp(part, !fixed.some((one) => isOverlapping(one, part)));
     }
   }

@@ -79,6 +79,13 @@ export class Moves implements ShardPart {
     return this.#state.purges.length > 0;
   }
 
+  /** The ranges that are arriving or have yet to be purged, which another shard serves. */
+  get copies(): readonly KeyRange[] {
+    const { transfer, purges } = this.#state;
+    const spans = transfer === undefined ? purges : [...purges, transfer.span];
+    return spans.map(rangeFromSpan).filter((range) => !this.#shards.owns(range));
+  }
+
   /** Whether the target is ready for the next batch. */
   get isReceiving(): boolean {
     const { transfer, purges } = this.#state;

@@ -136,9 +136,10 @@ export class LocalShard {
       shard: this.shards.state.self,
       isReachable: true,
     };
+    const measuring = { written, copies: machine.shards.moves.copies };
     return byRanges
       ? { ...load, ranges: await parts.inSlices(machine.shards.moves.measure(written), check) }
-      : { ...load, prefixes: await parts.inSlices(machine.replicas.measure(written), check) };
+      : { ...load, prefixes: await parts.inSlices(machine.replicas.measure(measuring), check) };
   }
 
   /** On the leader: completes a move to this shard that began before the map was unified. */

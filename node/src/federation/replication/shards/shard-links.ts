@@ -132,8 +132,14 @@ export class ShardLinks {
           throw new ClusterError("REPLICA_UNREACHABLE", shard.name);
         }
       }
-      await parts.sleep(linkLimits.retryMs);
+      await this.#pauseFor(shard);
     }
+  }
+
+  /** @throws ClusterError if another attempt is useless */
+  async #pauseFor({ id, name }: etcd.Shard): Promise<void> {
+    await this.parts.sleep(linkLimits.retryMs);
+    if (this.#calls.isSilent(id)) throw new ClusterError("REPLICA_UNREACHABLE", name);
   }
 
   #isOver(lastMs: number): boolean {

@@ -219,7 +219,7 @@ export class Sharding {
   async #balance(request: etcd.ShardRequest): Promise<etcd.ShardsResponse> {
     if (request.auto !== "") await this.#moves.switchBalancer(request);
     const map = await this.#map();
-    const planned = request.auto === "" ? await this.#moves.plan(map, request.sampleMs) : {};
+    const planned = request.auto === "" ? await this.#moves.plan(map, request) : {};
     return { ...this.described, map, ...planned };
   }
 

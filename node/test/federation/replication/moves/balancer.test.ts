@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { assignedRanges, describeRange, rangeFromSpan } from "#cluster/replicas";
+import { etcd } from "@pyralog/chain/codec";
+import { assignedRanges, describeRange, isPrefixRange, rangeFromSpan } from "#cluster/replicas";
 import { activeActive, federated, keyOf, puts } from "../a-federation.ts";
 import { administer, threeShards } from "../commit/three-shards.ts";
 
@@ -21,6 +22,11 @@ async function add(root, site) {
 async function keysAt(root) {
   const { loads } = await administer(root, { action: "list" });
   return loads.map(({ prefixes }) => prefixes.reduce((sum, { keys }) => sum + keys, 0));
+}
+
+async function countAt({ replicator }) {
+  const { prefixes } = etcd.shardLoadWire.decode(await replicator.sharding.serve("id-c0", {}));
+  return prefixes.reduce((sum, { keys }) => sum + keys, 0);
 }
 
 describe("the balancer", () => {
@@ -75,6 +81,62 @@ describe("the balancer", () => {
       const moved = plan.map(({ span, to }) => `${describeRange(rangeFromSpan(span))} ${to}`);
       assert.deepEqual(moved, ["/a/ id-c1", "/b/ id-c2"]);
       assert.deepEqual(map.assignments, []);
+    }),
+  );
+
+  it(
+    "proposes only prefixes, unless it may split",
+    federated(async ({ c0, c1 }) => {
+      await fill(c0, ["/a/", "/b/", "/c/", "/d/"]);
+      await add(c0, c1);
+      const planned = async (splits) => {
+        const { plan } = await administer(c0, { action: "balance", splits });
+        return plan.map(({ span }) => isPrefixRange(rangeFromSpan(span)));
+      };
+      assert.deepEqual([await planned(false), await planned(true)], [[true, true], [false]]);
+    }),
+  );
+
+  it(
+    "can move each of two adjacent prefixes",
+    federated(async ({ c0, c1 }) => {
+      await add(c0, c1);
+      for (const name of ["b", "c"]) {
+        await administer(c0, { action: "move", shard: "c1", prefix: keyOf(name) });
+      }
+      await fill(c1, ["/p/b", "/p/c"]);
+      const { plan } = await administer(c0, { action: "balance" });
+      assert.match(
+        plan.map(({ span }) => describeRange(rangeFromSpan(span))).join(),
+        /^\/p\/[bc]$/,
+      );
+    }),
+  );
+});
+
+describe("the list of shards", () => {
+  it(
+    "leaves out the copies that a move makes or has yet to delete",
+    federated(async ({ c0, c1 }) => {
+      await add(c0, c1);
+      await fill(c0, ["/a/", "/b/"]);
+      const [counts, moved] = [new Set(), { from: "/a/", to: "/a0" }];
+      for (const { backend } of [c0, c1]) {
+        const propose = backend.propose.bind(backend);
+        backend.propose = async (request) => {
+          const answer = await propose(request);
+          if (request.shardEntry?.topic !== "moves") return answer;
+          const shown = await Promise.all([c0, c1].map(countAt));
+          const owned = [c0, c1].map((site) =>
+            site.replicator.sharding.links.shards.owns(moved) ? 100 : 0,
+          );
+          counts.add(`${shown[0] - owned[0]} ${shown[1] - owned[1]}`);
+          return answer;
+        };
+      }
+      await administer(c0, { action: "move", shard: "c1", prefix: keyOf("/a/") });
+      assert.deepEqual([...counts], ["100 0"]);
+      assert.deepEqual(await keysAt(c0), [100, 100]);
     }),
   );
 });

@@ -36,3 +36,41 @@ describe("a shard that refuses connections", () => {
     }),
   );
 });
+
+describe("a shard whose packets are lost", () => {
+  for (const streams of ["open", "closed"]) {
+    it(
+      `is named before etcdctl gives up, with its streams ${streams}`,
+      threeShards(async ({ c1, c2, isolate, network, sleep, world }) => {
+        const clock = world.clock("client");
+        await c1.put("d=0");
+        if (streams === "closed") isolate(c2);
+        network.stall((one) => one === "id-c2");
+        const late = [];
+        // First the requests that are under way when the silence begins, and then later ones.
+        for (const round of [1, 2]) {
+          const startMs = clock.monotonicMs();
+          const timed = Object.entries(requests).map(async ([name, request]) => {
+            await assert.rejects(request(c1), /c2/, name);
+            const tookMs = clock.monotonicMs() - startMs;
+            if (tookMs >= patienceMs) late.push(`${round}, ${name}: ${tookMs} ms`);
+          });
+          await Promise.all(timed);
+        }
+        assert.deepEqual(late, []);
+        network.heal();
+        await sleep(100);
+        await c1.put("d=2");
+      }),
+    );
+  }
+
+  it(
+    "is told from one that answers slowly",
+    threeShards(async ({ c1, c2, sleep }) => {
+      const propose = c2.backend.propose.bind(c2.backend);
+      c2.backend.propose = (request) => sleep(5_500).then(() => propose(request));
+      await c1.put("d=1");
+    }),
+  );
+});

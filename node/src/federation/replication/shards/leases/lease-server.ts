@@ -1,8 +1,12 @@
 /** Answers the calls about this shard's leases, on any of its members. */
 import { assert, defined, type Work } from "@pyralog/chain/base";
-import { checkLeaseKeys } from "#cluster/auth";
 import { ClusterError, keysPerStep, requestLimits, storedRules } from "#cluster/mvcc";
-import { reservationEnded, sharedLeaseLimits as limits, type LeaseRecord } from "#cluster/shards";
+import {
+  reservationEnded,
+  sharedLeaseLimits as limits,
+  type LeaseRecord,
+  type ShardMachine,
+} from "#cluster/shards";
 import { linkLimits } from "../../limits.ts";
 import { hasCode, type Parts } from "../../parts.ts";
 import { revokeShared, type LeaseParts } from "./lease-commits.ts";
@@ -54,10 +58,13 @@ export class LeaseServer {
     if (!isRenewal) await this.#parts.member.readBarrier();
     if (action === "find")
       return { leases: call.ids.flatMap((one) => this.#recordOf(one.id) ?? []) };
-    if (action === "keys") return this.#applied(id).then(() => this.#keys(call));
+    if (action === "keys") {
+      await this.#applied(({ commits }, revision) => commits.checkLease(id, revision));
+      return this.#keys(call);
+    }
     if (action === "list") return this.#parts.inSlices(this.#list(call));
     if (action !== "check") return this.#answerAsHome(call);
-    this.#check(call, "write");
+    await this.#checkWritable(call);
     return {};
   }
 
@@ -100,7 +107,7 @@ export class LeaseServer {
     for (let lease = first; ;) {
       try {
         if (lease.guests.length === 0) return await this.#revokeHere(lease.id, user);
-        return await revokeShared(this.#given, lease);
+        return await revokeShared(this.#given, { lease, user });
       } catch (error) {
         const isLate = parts.monotonicMs >= endMs || parts.isClosed;
         if (isLate || !hasCode(error, ["LEASE_SHARED", "KEY_LOCKED"])) throw error;
@@ -147,26 +154,31 @@ export class LeaseServer {
   async #checkAll({ id, guests }: LeaseRecord, user: string): Promise<void> {
     if (user === "") return;
     const { links } = this.#given;
-    this.#check({ id, user }, "write");
+    await this.#checkWritable({ id, user });
     const others = guests.flatMap((guest) => links.shards.get(guest) ?? []);
     await Promise.all(others.map((shard) => ask(links, { shard, action: "check", id, user })));
   }
 
   /** @throws ClusterError */
+  async #checkWritable(use: Pick<LeaseCall, "id" | "user">): Promise<void> {
+    await this.#applied(({ leases }, revision) => leases.checkAttached(use, revision));
+    this.#check(use, "write");
+  }
+
+  /** @throws ClusterError */
   #check({ id, user }: Pick<LeaseCall, "id" | "user">, kind: "read" | "write"): void {
-    const { auth, leases } = this.#parts.member.machine;
-    if (user === "" || !auth.isEnabled) return;
-    const who = { username: user, authRevision: auth.revision };
-    const error = checkLeaseKeys({ access: auth.access, who, leases }, { id, kind });
+    const error = this.#parts.member.machine.shards.leases.checkUse({ id, user, kind });
     if (error !== undefined) throw error;
   }
 
   /** A transaction may be acknowledged before it is applied here. @throws ClusterError */
-  async #applied(id: bigint): Promise<void> {
+  async #applied(
+    lockOf: (shards: ShardMachine, revision: number) => ClusterError | undefined,
+  ): Promise<void> {
     const parts = this.#parts;
     const { revision } = parts.member.machine;
     const endMs = parts.monotonicMs + linkLimits.forwardMsMax / 2;
-    for (let error; (error = parts.member.machine.shards.commits.checkLease(id, revision));) {
+    for (let error; (error = lockOf(parts.member.machine.shards, revision));) {
       if (parts.monotonicMs >= endMs || parts.isClosed) throw error;
       await parts.changed(reservationEnded);
     }

@@ -8,7 +8,7 @@ import { leaseRecordWire, sharedLeaseLimits as limits, type LeaseRecord } from "
 import { hasCode } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { Homes } from "./homes.ts";
-import { attach, type LeaseParts } from "./lease-commits.ts";
+import { attach, grantChosen, type LeaseParts } from "./lease-commits.ts";
 import { LeaseDuties } from "./lease-duties.ts";
 import { LeaseServer } from "./lease-server.ts";
 import { ask, type Asked, type LeaseReply } from "./messages.ts";
@@ -147,11 +147,29 @@ export class ShardLeases {
     return error === undefined ? "" : (who?.username ?? "");
   }
 
-  /** The root grants chosen ids, so that no two shards grant the same. */
-  async #grant({ id: chosen, ttl }: etcd.LeaseGrantRequest): Promise<Outcome> {
-    const { self, state } = this.#links.shards;
-    const home = chosen === 0n ? self : (this.#homes.namedBy(chosen)[0] ?? state.map.shards[0]);
-    if (home === undefined) throw new ClusterError("SHARD_UNLISTED");
+  async #grant(request: etcd.LeaseGrantRequest): Promise<Outcome> {
+    const { self } = this.#links.shards;
+    if (self === undefined) throw new ClusterError("SHARD_UNLISTED");
+    // An id that looks generated is searched only on the shard that it names.
+    const [named] = this.#homes.namedBy(request.id);
+    const isChosen = request.id !== 0n && named === undefined;
+    const granted = await (isChosen
+      ? this.#grantChosen(request)
+      : this.#grantAt(named ?? self, request));
+    const response = { header: undefined, ...granted, error: "" };
+    return { kind: "leaseGrant", response, revision: this.#links.parts.clock.floor };
+  }
+
+  async #grantChosen({ id, ttl }: etcd.LeaseGrantRequest): Promise<etcd.LeaseGrantRequest> {
+    await grantChosen(this.#given, { id, ttl });
+    const lease = this.#links.parts.member.machine.leases.get(id);
+    return { id, ttl: lease === undefined ? ttl : BigInt(lease.ttl) };
+  }
+
+  async #grantAt(
+    home: etcd.Shard,
+    { id: chosen, ttl }: etcd.LeaseGrantRequest,
+  ): Promise<etcd.LeaseGrantRequest> {
     for (;;) {
       const id = chosen === 0n ? this.#homes.newId(home) : chosen;
       try {
@@ -159,8 +177,7 @@ export class ShardLeases {
           if (chosen !== 0n && (await this.#homes.find(id))) throw new ClusterError("LEASE_EXISTS");
           return ask(this.#links, { shard: home, action: "grant", id, ttl, endMs });
         });
-        const response = { header: undefined, id, ttl: reply.ttl, error: "" };
-        return { kind: "leaseGrant", response, revision: this.#links.parts.clock.floor };
+        return { id, ttl: reply.ttl };
       } catch (error) {
         if (chosen !== 0n || !hasCode(error, ["LEASE_EXISTS"])) throw error;
       }

@@ -95,11 +95,12 @@ export class MoveRequests {
   /** @throws ClusterError */
   async plan(
     map: ShardMap,
-    sampleMs: number,
+    { sampleMs, splits }: etcd.ShardRequest,
   ): Promise<Pick<etcd.ShardsResponse, "loads" | "plan">> {
     await this.#assertUnified(map);
     const loads = await this.loads(map, { sampleMs, byRanges: true });
-    const plan = planBalance({ map, loads, movesMax: moveLimits.plannedMovesMax });
+    const movesMax = moveLimits.plannedMovesMax;
+    const plan = planBalance({ map, loads, movesMax, isByPrefixes: !splits });
     return { loads: loads.map((load) => ({ ...load, ranges: [] })), plan };
   }
 

@@ -12,6 +12,8 @@ export interface Balancing {
   readonly movesMax: number;
   /** Sizes are ignored while all shards together hold less. */
   readonly bytesMin?: number;
+  /** Whether each move must be that of a prefix. */
+  readonly isByPrefixes?: boolean;
 }
 
 type Amount = Record<"bytes" | "writes", number>;
@@ -55,9 +57,11 @@ class Plan {
   readonly #draining: readonly Shard[];
   /** A shard's fair share; infinite if the dimension is ignored. */
   readonly #fair: Amount;
+  readonly #isByPrefixes: boolean;
   #entries: number;
 
-  constructor({ map, loads, bytesMin = 1 }: Balancing) {
+  constructor({ map, loads, bytesMin = 1, isByPrefixes = false }: Balancing) {
+    this.#isByPrefixes = isByPrefixes;
     const shards = loads
       .filter(({ isReachable }) => isReachable)
       .map(({ shard: id, ranges }): Shard => {
@@ -76,6 +80,7 @@ class Plan {
 
   /** The lightest shard gets the next range, as far as it has room. */
   nextDrained(): Run | undefined {
+    if (this.#isByPrefixes) return undefined;
     const source = this.#draining.find(({ pieces }) => pieces.some((one) => one.isMovable));
     const [target] = this.#byWeight();
     if (source === undefined || target === undefined) return undefined;
@@ -157,6 +162,7 @@ class Plan {
       return sum + share * (2 * wanted[name] - share);
     }, 0);
     if (gain <= gainMin ** 2 || (this.#entries >= entriesMax && cutsSaved < 2)) return 0;
+    if (this.#isByPrefixes && !isPrefixRange(move)) return 0;
     const isDirectory = move.from.endsWith("/") && isPrefixRange(move);
     return gain * (isDirectory ? directoryBonus : 1) * edgeBonus ** cutsSaved;
   }
