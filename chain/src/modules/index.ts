@@ -10,7 +10,9 @@ export {
 } from "./consensus/index.ts";
 export {
   acrossWires,
+  bindingOf,
   createAcrossModule,
+  idsPayingShielded,
   openPart,
   openReads,
   readHeightEvents,
@@ -18,6 +20,7 @@ export {
   sealReads,
   type AcrossServices,
   type HeightEvents,
+  type PoolKeeper,
 } from "./cross-cluster/index.ts";
 export { createNetworkModule, identityKeeper } from "./network/index.ts";
 export {

@@ -1,6 +1,12 @@
 /**
  * The shielded pool's pure primitives: notes, their tree, and the statement that a transfer proves.
  */
+export {
+  addressFromBytes,
+  amountDisclosed,
+  bytesFromAddress,
+  memoForCluster,
+} from "./cluster-payment.ts";
 export { contextOf, type TransferContext } from "./context.ts";
 export { bytesFromField, fieldFromBytes, fieldOrder, isFieldElement } from "./field.ts";
 export {

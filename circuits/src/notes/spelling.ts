@@ -1,6 +1,7 @@
 /** Text encodings of shielded addresses, viewing keys and receipts: bech32m (BIP-350). */
 import { bech32m } from "@scure/base";
 import { bigEndian, concatBytes, fromBigEndian } from "@pyralog/chain/base";
+import { bytesFromAddress } from "./cluster-payment.ts";
 import { bytesFromField, fieldFromBytes } from "./field.ts";
 import type { ShieldedAddress, ViewingKey } from "./keys.ts";
 import { NotesError, type NotesErrorCode } from "./notes-error.ts";
@@ -37,8 +38,7 @@ const receiptKind: Kind = {
 
 /** `prefix` is what the chain's public addresses begin with. */
 export function textFromAddress(address: ShieldedAddress, prefix: string): string {
-  const bytes = concatBytes([bytesFromField(address.owner), address.encryptionKey]);
-  return textFrom(addressKind, { bytes, prefix });
+  return textFrom(addressKind, { bytes: bytesFromAddress(address), prefix });
 }
 
 /** @throws NotesError `SHIELDED_ADDRESS_INVALID` */

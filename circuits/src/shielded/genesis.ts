@@ -20,11 +20,24 @@ import {
   shieldedWires,
   type Frontier,
 } from "#notes";
-import { readAccounting, writeAccounting, writeTransfer } from "./accounting.ts";
-import { poolAccount } from "./handler.ts";
+import {
+  readAccounting,
+  writeAccounting,
+  writeTransfer,
+  type StoredTransfer,
+} from "./accounting.ts";
+import { poolAccount, type ShieldedServices } from "./handler.ts";
 import { paramsFromGenesis, paramsToJson, readParams, writeParams } from "./params.ts";
 import { initProofKey, type KeyReader } from "./proof-key.ts";
-import { expiryFromKey, expiryPrefix, nullifierKey, transfersPrefix } from "./state-keys.ts";
+import { addReservation, faultOfReservations, reservationWire } from "./reservations.ts";
+import {
+  expiryFromKey,
+  expiryPrefix,
+  nullifierKey,
+  reservationKey,
+  reservationsPrefix,
+  transfersPrefix,
+} from "./state-keys.ts";
 import {
   readFrontier,
   transfersUnder,
@@ -38,12 +51,13 @@ export function initGenesis(
   context: GenesisContext,
   from: {
     readonly genesis: GenesisNode;
-    readonly coins: CoinKeeper;
+    readonly services: ShieldedServices;
     readonly version: number;
   },
 ): void {
   const { store } = context;
-  const { genesis, coins, version } = from;
+  const { genesis, services, version } = from;
+  const { coins } = services;
   writeParams(store, paramsFromGenesis(genesis.at("params")));
   initProofKey(context, { node: genesis.at("verification_key"), version });
   const entered = genesis.at("entered").amount(0n);
@@ -56,10 +70,12 @@ export function initGenesis(
   }
   let transfers = 0n;
   for (const node of genesis.at("transfers").items()) {
-    addTransfer(context, { node, index: transfers });
+    const height = node.at("height").whole(0n);
+    writeTransfer(store, { index: transfers, height, ...notesFrom(store, node) });
     transfers++;
   }
-  writeAccounting(store, { entered, left, transfers });
+  writeAccounting(store, { entered, left, transfers, reservations: 0n });
+  addReservations(store, { list: genesis.at("reservations"), services });
   const frontier = frontierFrom(genesis.at("tree"));
   if (frontier.size !== 2n * transfers) {
     genesis.at("tree").refuse("write the tree of exactly these transfers");
@@ -89,10 +105,23 @@ function heldBy(
   return coins.balance(store, { address: poolAccount, denom });
 }
 
-function addTransfer(
-  { store }: GenesisContext,
-  { node, index }: { readonly node: GenesisNode; readonly index: bigint },
+/** A missing reservation would commit without paying, and a stray one lock its notes for ever. */
+function addReservations(
+  store: Store,
+  { list, services }: { readonly list: GenesisNode; readonly services: ShieldedServices },
 ): void {
+  for (const node of list.items()) {
+    const id = node.at("id").whole(0n);
+    if (store.has(reservationKey(id))) node.at("id").refuse("write each reservation once");
+    addReservation(store, { id, ...notesFrom(store, node) });
+  }
+  const fault = faultOfReservations(store, services.idsPayingShielded(store));
+  if (fault !== undefined) list.refuse(`write those of app_state.across, as exported: ${fault}`);
+}
+
+type Notes = Pick<StoredTransfer, "nullifiers" | "outputs">;
+
+function notesFrom(store: Store, node: GenesisNode): Notes {
   const nullifiers = Array.from(node.at("nullifiers").items(), numberFrom);
   const outputs = Array.from(node.at("outputs").items(), (output) => {
     const ciphertext = output.at("ciphertext").bytes();
@@ -107,7 +136,7 @@ function addTransfer(
   for (const nullifier of nullifiers) {
     if (store.has(nullifierKey(nullifier))) node.at("nullifiers").refuse("write each of them once");
   }
-  writeTransfer(store, { index, height: node.at("height").whole(0n), nullifiers, outputs });
+  return { nullifiers, outputs };
 }
 
 function addAnchor({ store }: GenesisContext, node: GenesisNode): void {
@@ -135,6 +164,13 @@ export function* exportGenesis(
 ): Work<JsonObject> {
   const { entered, left } = readAccounting(store);
   const held = heldBy(store, { coins, denom: block.chain.denom });
+  const reservations = yield* exportList(store, {
+    prefix: reservationsPrefix,
+    take(_, value) {
+      const { id, ...notes } = reservationWire.decode(value);
+      return { id: id.toString(), ...notesToJson(notes) };
+    },
+  });
   return {
     params: paramsToJson(readParams(store)),
     verification_key: readKey(store)?.id ?? "",
@@ -155,13 +191,17 @@ export function* exportGenesis(
       prefix: transfersPrefix,
       take: (_, value) => transferToJson(value),
     }),
+    ...(reservations.length === 0 ? {} : { reservations }),
   };
 }
 
 function transferToJson(value: Uint8Array): JsonObject {
-  const { height, nullifiers, outputs } = shieldedWires.storedTransferWire.decode(value);
+  const { height, ...notes } = shieldedWires.storedTransferWire.decode(value);
+  return { height: height.toString(), ...notesToJson(notes) };
+}
+
+function notesToJson({ nullifiers, outputs }: Notes): JsonObject {
   return {
-    height: height.toString(),
     nullifiers: nullifiers.map(base64FromBytes),
     outputs: outputs.map(({ commitment, ciphertext }) => ({
       commitment: base64FromBytes(commitment),

@@ -1,6 +1,4 @@
-import { fromBigEndian } from "@pyralog/chain/base";
 import {
-  createOwedProof,
   defineMessage,
   defineUpdateParams,
   moduleAddress,
@@ -13,17 +11,12 @@ import {
   type Store,
 } from "@pyralog/chain/execution";
 import type { Address } from "@pyralog/chain/types";
-import { assetOfCoin, contextOf, shieldedWires } from "#notes";
+import { shieldedWires } from "#notes";
 import { checkSpendable, record } from "./accounting.ts";
-import {
-  parseDeposit,
-  parseTransfer,
-  type Deposit,
-  type JoinSplitParts,
-  type Transfer,
-} from "./messages.ts";
+import { claimOf } from "./claim.ts";
+import { parseDeposit, parseTransfer, type Deposit } from "./messages.ts";
 import { checkParams, readParams, writeParams } from "./params.ts";
-import { requireProofKey, type KeyReader } from "./proof-key.ts";
+import { keyReaderOf } from "./proof-key.ts";
 import { shieldedRefusals } from "./refusals.ts";
 import { depositResponseWire, transferResponseWire } from "./wire.ts";
 
@@ -32,22 +25,23 @@ export interface ShieldedServices {
   /** Module accounts, where received coins would break the module's accounting. */
   readonly isBlocked: (address: Address) => boolean;
   readonly isSendEnabled: (store: Store, denom: string) => boolean;
+  /** The pending cross-cluster transactions that have a shielded payment, in order. */
+  readonly idsPayingShielded: (store: Store) => readonly bigint[];
 }
 
 /** The account whose balance backs all notes. */
 export const poolAccount: Address = moduleAddress("shielded");
 
-type OwedProof = ReturnType<typeof createOwedProof>;
-
 export function shieldedMessages(
   services: ShieldedServices,
-  readKey: KeyReader,
+  version: number,
 ): readonly MessageType[] {
-  return [deposit(services, readKey), transfer(services, readKey), updateParams];
+  return [deposit(services, version), transfer(services, version), updateParams];
 }
 
 /** A deposit is an ordinary message: the depositor's account signs it and pays its fee. */
-function deposit(services: ShieldedServices, readKey: KeyReader): MessageType {
+function deposit(services: ShieldedServices, version: number): MessageType {
+  const readKey = keyReaderOf(version);
   return defineMessage({
     module: "shielded",
     wire: shieldedWires.depositWire,
@@ -55,14 +49,14 @@ function deposit(services: ShieldedServices, readKey: KeyReader): MessageType {
     parse: parseDeposit,
     signers: ({ depositor }) => [depositor],
     owed(context, { parsed }) {
-      checkSpendable(context, parsed);
+      checkSpendable(context, { parts: parsed, version });
       context.gas.consume(Number(readParams(context.store).gas), "proof");
       const { depositor: sender, amount: enters } = parsed;
       return [claimOf(context, { readKey, parts: parsed, sender, enters, leaves: 0n, fee: 0n })];
     },
     execute(context, message: Deposit) {
       // Another message of the same transaction may have spent them.
-      checkSpendable(context, message);
+      checkSpendable(context, { parts: message, version });
       const { depositor: from, amount } = message;
       const coins = coinsOf(context, amount);
       refuseDisabled(context, { coins, services });
@@ -74,7 +68,8 @@ function deposit(services: ShieldedServices, readKey: KeyReader): MessageType {
 }
 
 /** A transfer within or out of the pool. No account signs it or pays its fee. */
-function transfer(services: ShieldedServices, readKey: KeyReader): MessageType {
+function transfer(services: ShieldedServices, version: number): MessageType {
+  const readKey = keyReaderOf(version);
   return defineMessage({
     module: "shielded",
     wire: shieldedWires.transferWire,
@@ -83,7 +78,7 @@ function transfer(services: ShieldedServices, readKey: KeyReader): MessageType {
     signers: ({ sender }) => [sender],
     admit(context, { parsed, terms }) {
       refuseOddGas(context, terms);
-      checkSpendable(context, parsed);
+      checkSpendable(context, { parts: parsed, version });
       const { receiver, amount } = parsed;
       const fee = feeOf(context, terms);
       record(context, { parts: parsed, entered: 0n, left: amount + fee });
@@ -112,41 +107,6 @@ const updateParams: MessageType = defineUpdateParams({
   parse: checkParams,
   apply: ({ store }, params) => writeParams(store, params),
 });
-
-/** The public side of the statement: the circuit's inputs, in its order. */
-function claimOf(
-  { store, block }: Context,
-  of: {
-    readonly readKey: KeyReader;
-    readonly parts: JoinSplitParts;
-    readonly sender: Address;
-    readonly enters: bigint;
-    readonly leaves: bigint;
-    readonly fee: bigint;
-    readonly to?: Pick<Transfer, "receiver">;
-  },
-): OwedProof {
-  const { parts, sender, enters, leaves, fee, to } = of;
-  const { anchor, nullifiers, outputs, proof } = parts;
-  const context = contextOf({
-    chainId: block.chain.chainId,
-    sender,
-    receiver: to?.receiver ?? new Uint8Array(0),
-    ciphertexts: outputs.map(({ ciphertext }) => ciphertext),
-  });
-  const inputs = [
-    fromBigEndian(anchor),
-    assetOfCoin,
-    enters,
-    leaves,
-    fee,
-    ...nullifiers.map(fromBigEndian),
-    ...outputs.map(({ commitment }) => fromBigEndian(commitment)),
-    context,
-  ];
-  const { id: key, file: keyFile } = requireProofKey(store, of.readKey);
-  return createOwedProof({ key, keyFile, inputs, proof });
-}
 
 function refuseOddGas({ store }: Context, { gasLimit }: AdmissionTerms): void {
   const { gas } = readParams(store);

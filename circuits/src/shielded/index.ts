@@ -11,23 +11,29 @@ import { keyReaderOf, moveKeyToRegistry } from "./proof-key.ts";
 import { growTree } from "./tree.ts";
 
 export type { ShieldedServices } from "./handler.ts";
+export { poolKeeperOf } from "./reservations.ts";
 
-/** Version 1 keeps the hash of a built-in key; version 2 takes its key from the registry. */
-export function createShieldedModule(services: ShieldedServices, version = 2): Module {
+/**
+ * Version 1 keeps the hash of a built-in key; version 2 takes its key from the registry. Version 3
+ * reserves notes for cross-cluster transactions.
+ */
+export function createShieldedModule(services: ShieldedServices, version = 3): Module {
   const { coins } = services;
   const readKey = keyReaderOf(version);
   return {
     name: "shielded",
-    messages: shieldedMessages(services, readKey),
+    messages: shieldedMessages(services, version),
     queries: shieldedQueries(readKey),
     accounts: [{ name: "shielded", permissions: [] }],
-    invariants: shieldedInvariants(coins),
+    invariants: shieldedInvariants(services),
     initGenesis(context, genesis) {
-      initGenesis(context, { genesis, coins, version });
+      initGenesis(context, { genesis, services, version });
       return [];
     },
     exportGenesis: (context) => exportGenesis(context, { coins, readKey }),
-    migrate: ({ store }) => moveKeyToRegistry(store),
+    migrate({ store }, from) {
+      if (from < 2) moveKeyToRegistry(store);
+    },
     *endBlock(context) {
       yield* growTree(context);
       return [];

@@ -1,11 +1,15 @@
 /** The pool's invariant: withdrawals never exceed deposits, and its account covers the rest. */
-import type { CoinKeeper, Invariant, Store } from "@pyralog/chain/execution";
+import type { Invariant, Store } from "@pyralog/chain/execution";
 import { readAccounting } from "./accounting.ts";
-import { poolAccount } from "./handler.ts";
+import { poolAccount, type ShieldedServices } from "./handler.ts";
+import { faultOfReservations } from "./reservations.ts";
 import { accountingKey } from "./state-keys.ts";
 import { readFrontier } from "./tree.ts";
 
-export function shieldedInvariants(coins: CoinKeeper): readonly Invariant[] {
+export function shieldedInvariants({
+  coins,
+  idsPayingShielded,
+}: ShieldedServices): readonly Invariant[] {
   const faultOf = (store: Store, denom: string): string | undefined => {
     const { entered, left } = readAccounting(store);
     const held = coins.balance(store, { address: poolAccount, denom });
@@ -31,6 +35,11 @@ export function shieldedInvariants(coins: CoinKeeper): readonly Invariant[] {
         if (size > 2n * transfers) return `${size} leaves of ${transfers} transfers`;
         return faultOf(store, block.chain.denom);
       },
+    },
+    {
+      name: "shielded: reservations",
+      scope: "whole",
+      check: ({ store }) => faultOfReservations(store, idsPayingShielded(store)),
     },
   ];
 }

@@ -50,7 +50,7 @@ export function parseTransfer(message: TransferMessage, addresses: Addresses): T
   return { ...parseParts(message), sender, receiver, amount };
 }
 
-function parseParts({ anchor, nullifiers, outputs, proof }: JoinSplitParts): JoinSplitParts {
+export function parseParts({ anchor, nullifiers, outputs, proof }: JoinSplitParts): JoinSplitParts {
   const [first, second] = nullifiers;
   if (
     first === undefined ||

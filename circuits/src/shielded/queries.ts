@@ -3,12 +3,15 @@ import {
   defineParamsQuery,
   defineQuery,
   defineWalkingQuery,
+  paginate,
   type QueryMethod,
 } from "@pyralog/chain/execution";
 import { shieldedWires } from "#notes";
 import { readAccounting, readTransfer, type StoredTransfer } from "./accounting.ts";
 import { readParams } from "./params.ts";
 import type { KeyReader } from "./proof-key.ts";
+import { reservationWire } from "./reservations.ts";
+import { reservationsPrefix } from "./state-keys.ts";
 import { readAnchor } from "./tree.ts";
 import { paramsQueryWires } from "./wire.ts";
 
@@ -26,7 +29,7 @@ export const shieldedQueries = (readKey: KeyReader): readonly QueryMethod[] => [
     path: path("Pool"),
     wires: queryWires.Pool,
     answer({ store }) {
-      const { entered, left, transfers } = readAccounting(store);
+      const { entered, left, transfers, reservations } = readAccounting(store);
       const anchor = readAnchor(store);
       const key = readKey(store);
       return {
@@ -41,6 +44,7 @@ export const shieldedQueries = (readKey: KeyReader): readonly QueryMethod[] => [
         provingKeyHash: key?.provingKeyHash ?? "",
         provingKeyUrl: key?.provingKeyUrl ?? "",
         developmentKey: key?.isDevelopment ?? false,
+        reservations,
       };
     },
   }),
@@ -56,6 +60,19 @@ export const shieldedQueries = (readKey: KeyReader): readonly QueryMethod[] => [
         if (transfers.length % transfersPerTurn === 0) yield undefined;
       }
       return { transfers, total };
+    },
+  }),
+  defineWalkingQuery({
+    path: path("Reservations"),
+    wires: queryWires.Reservations,
+    *answer({ store }, { pagination: request }) {
+      const { items, pagination } = yield* paginate({
+        store,
+        prefix: reservationsPrefix,
+        request,
+        take: (_, value) => reservationWire.decode(value),
+      });
+      return { reservations: items, pagination };
     },
   }),
 ];

@@ -5,6 +5,7 @@ import type { Refusal } from "@pyralog/chain/execution";
  *   of its length and canonically encoded.
  * - `ANCHOR_UNKNOWN`: not a root of the tree, or expired.
  * - `NULLIFIER_SPENT`: one of the notes was spent before.
+ * - `NULLIFIER_RESERVED`: one of the notes pays in a cross-cluster transaction that is pending.
  * - `GAS_WRONG`: a private transaction has another gas limit than all others.
  * - `FEE_WRONG`: its fee is not in the chain's coin alone.
  * - `POOL_CLOSED`: this chain has no key for proofs, or a vote has revoked it.
@@ -28,6 +29,7 @@ export const shieldedRefusals = {
   POOL_FULL: shielded("POOL_FULL", { number: 8, text: "the pool's tree is full" }),
   RECEIVER_INVALID: shielded("RECEIVER_INVALID", { number: 9, text: "invalid receiver" }),
   PARAMS_INVALID: shielded("PARAMS_INVALID", { number: 10, text: "invalid parameters" }),
+  NULLIFIER_RESERVED: shielded("NULLIFIER_RESERVED", { number: 11, text: "a note is reserved" }),
 } as const;
 
 function shielded(code: string, rest: { readonly number: number; readonly text: string }): Refusal {

@@ -9,6 +9,7 @@ export const frontierKey = bytesFromText("shielded/\u0005");
 const anchorsPrefix = bytesFromText("shielded/\u0006");
 export const expiryPrefix = bytesFromText("shielded/\u0007");
 export const newestAnchorKey = bytesFromText("shielded/\u0008");
+export const reservationsPrefix = bytesFromText("shielded/\u0009");
 
 const numberBytes = 8;
 
@@ -16,8 +17,19 @@ export function transferKey(index: bigint): Uint8Array {
   return concatBytes([transfersPrefix, bigEndian(index, numberBytes)]);
 }
 
+/** `id` is the cross-cluster transaction's. */
+export function reservationKey(id: bigint): Uint8Array {
+  return concatBytes([reservationsPrefix, bigEndian(id, numberBytes)]);
+}
+
+/** Its value is the index of the transfer that spent the note, or the key of its reservation. */
 export function nullifierKey(nullifier: Uint8Array): Uint8Array {
   return concatBytes([nullifiersPrefix, nullifier]);
+}
+
+/** Returns undefined if the nullifier's value says that the note is spent. */
+export function reserverOf(value: Uint8Array): bigint | undefined {
+  return value.length === numberBytes ? undefined : fromBigEndian(value.subarray(-numberBytes));
 }
 
 export function anchorKey(root: Uint8Array): Uint8Array {

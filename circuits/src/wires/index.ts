@@ -5,6 +5,9 @@ import {
   createUpdateParamsWire,
   int64,
   message,
+  optional,
+  pageRequestWire,
+  pageResponseWire,
   repeated,
   string,
   uint32,
@@ -57,7 +60,24 @@ export const storedTransferWire = message(name("Transfer"), {
 });
 export type StoredTransfer = MessageValue<typeof storedTransferWire>;
 
+/** Notes that a pending cross-cluster transaction spends if it commits. */
+const reservedWire = message(name("Reserved"), {
+  /** The cross-cluster transaction. */
+  id: uint64(1),
+  nullifiers: byteStrings(2),
+});
+export type Reserved = MessageValue<typeof reservedWire>;
+
 export const queryWires = {
+  Reservations: {
+    request: message(name("QueryReservationsRequest"), {
+      pagination: optional(1, pageRequestWire),
+    }),
+    response: message(name("QueryReservationsResponse"), {
+      reservations: repeated(1, reservedWire),
+      pagination: optional(2, pageResponseWire),
+    }),
+  },
   Transfers: {
     request: message(name("QueryTransfersRequest"), { from: uint64(1), limit: uint32(2) }),
     response: message(name("QueryTransfersResponse"), {
@@ -82,6 +102,8 @@ export const queryWires = {
       provingKeyHash: string(8),
       provingKeyUrl: string(9),
       developmentKey: bool(10),
+      /** How many payments wait for the outcome of a cross-cluster transaction. */
+      reservations: uint64(11),
     }),
   },
 };

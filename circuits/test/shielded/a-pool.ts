@@ -27,9 +27,9 @@ export class PooledChain {
   readonly chain: Chain;
   readonly wallets: readonly [NoteWallet, NoteWallet];
 
-  constructor(options: ChainOptions = {}, proofs = new StandInProofs()) {
+  constructor(options: ChainOptions | Chain = {}, proofs = new StandInProofs()) {
     this.proofs = proofs;
-    this.chain = new Chain(options);
+    this.chain = options instanceof Chain ? options : new Chain(options);
     this.wallets = [this.aWallet(1), this.aWallet(2)];
   }
 

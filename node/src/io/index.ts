@@ -12,7 +12,7 @@ export { callRpc } from "./light/call-rpc.ts";
 export { fetchStamped } from "./light/fetch-stamped.ts";
 export { openLightClient, runLight } from "./light/open-light-client.ts";
 export { LinkControl, type LinkConditions } from "./link-control.ts";
-export { loadCrypto, type LoadedCrypto } from "./load-crypto.ts";
+export { loadCrypto, loadNoteCipher, type LoadedCrypto } from "./load-crypto.ts";
 export { diskBytesUnder, freeBytesUnder } from "./disk-space.ts";
 export { openDisk } from "./open-disk.ts";
 export { openTable } from "./open-table.ts";

@@ -9,6 +9,7 @@ import {
   type PortableSodium,
 } from "@pyralog/chain/crypto";
 import { executionLimits } from "@pyralog/chain/execution";
+import type { NoteCipher, PortableNoteSodium } from "@pyralog/circuits/notes";
 
 type Loader = (name: string) => Promise<unknown>;
 
@@ -53,12 +54,24 @@ async function loadPortable(from: {
   readonly keccak256: Keccak;
 }): Promise<Crypto> {
   const { load, keccak256 } = from;
-  const sodium = unwrapped(await loaded(load, "libsodium-wrappers"));
-  if (hasMember(sodium, "ready")) await sodium.ready;
+  const sodium = await loadSodium(load);
   if (!isSodium(sodium)) throw missing("libsodium-wrappers");
   const secp256k1 = unwrapped(await loaded(load, "tiny-secp256k1"));
   if (!isSecp256k1(secp256k1)) throw missing("tiny-secp256k1");
   return createPortableCrypto({ sodium, secp256k1, keccak256 });
+}
+
+/** A cluster decrypts at most two notes for a transaction, so the portable cipher is enough. */
+export async function loadNoteCipher(): Promise<NoteCipher> {
+  const sodium = await loadSodium(loadModule);
+  if (!isNoteSodium(sodium)) throw missing("libsodium-wrappers");
+  return (await import("@pyralog/circuits/notes")).createPortableNoteCipher(sodium);
+}
+
+async function loadSodium(load: Loader): Promise<unknown> {
+  const sodium = unwrapped(await loaded(load, "libsodium-wrappers"));
+  if (hasMember(sodium, "ready")) await sodium.ready;
+  return sodium;
 }
 
 async function loaded(load: Loader, name: string): Promise<unknown> {
@@ -95,6 +108,10 @@ function isSodium(value: unknown): value is PortableSodium {
     "crypto_sign_detached",
     "crypto_sign_seed_keypair",
   ]);
+}
+
+function isNoteSodium(value: unknown): value is PortableNoteSodium {
+  return hasFunctions(value, ["crypto_scalarmult", "crypto_aead_chacha20poly1305_ietf_decrypt"]);
 }
 
 function isSecp256k1(value: unknown): value is PortableSecp256k1 {

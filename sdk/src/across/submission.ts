@@ -68,7 +68,7 @@ function seal(
 ): Uint8Array {
   const { cluster, crypto, chain, sender, replyKey } = to;
   return sealPart(
-    { txn, replyKey },
+    { txn, replyKey, disclosure: undefined },
     {
       crypto,
       publicKey: cluster.encryptionKey,

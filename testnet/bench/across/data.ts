@@ -17,7 +17,7 @@ export class Data {
   }
 
   async grant(account: Uint8Array): Promise<void> {
-    const grant = { account, prefix: bytesFromText(from), isReadOnly: false };
+    const grant = { account, prefix: bytesFromText(from), isReadOnly: false, price: undefined };
     await this.#node.call(grantMethods.grant, { grant });
   }
 

@@ -66,7 +66,9 @@ function longNames(length: number): readonly Call[] {
   return [
     auth("RoleAdd", etcd.authRoleAddRequestWire, { name: long }),
     auth("UserAdd", etcd.authUserAddRequestWire, { name: long, options: { noPassword: true } }),
-    own("Across")("Grant", etcd.grantRequestWire, { grant: { account, prefix, isReadOnly: true } }),
+    own("Across")("Grant", etcd.grantRequestWire, {
+      grant: { account, prefix, isReadOnly: true, price: undefined },
+    }),
     own("Across")("Revoke", etcd.revokeRequestWire, { account, prefix }),
     kv("Put", etcd.putRequestWire, { key: prefix }),
     callsOf("v3lockpb.Lock")("Lock", turnWire, { name: prefix, lease }),
@@ -127,7 +129,7 @@ export const calls: readonly Call[] = [
   own("Bulk")("Read", etcd.bulkReadsWire, { reads: [range] }),
   own("Ids")("Allocate", etcd.allocateIdsRequestWire, { kind: 1, count: 3 }),
   own("Across")("Grant", etcd.grantRequestWire, {
-    grant: { account, prefix: key, isReadOnly: true },
+    grant: { account, prefix: key, isReadOnly: true, price: undefined },
   }),
   own("Across")("Revoke", etcd.revokeRequestWire, { account, prefix: key }),
   own("Partitions")("Split", etcd.partitionSplitRequestWire, { key: text("m") }),

@@ -178,10 +178,11 @@ async function runCluster(): Promise<void> {
 
 async function runAcross(): Promise<void> {
   const isMore = isCluster || isToMinimise || splits !== undefined;
-  if (isMore || hours > 0 || Object.keys(fixed).length > 0) {
-    command.error("error: --across takes --seed and --verbose alone");
+  const { shields: isShielded = false, ...others } = fixed;
+  if (isMore || hours > 0 || Object.keys(others).length > 0) {
+    command.error("error: --across takes --seed, --shields and --verbose alone");
   }
-  const options = drawAcrossOptions(seed);
+  const options = drawAcrossOptions(seed, { isShielded });
   print(describeAcrossOptions(options));
   const result = await runAcrossSeed(options, verbose ? print : undefined);
   if (result.violation !== undefined) print(describeAcrossFailure(result));

@@ -35,7 +35,7 @@ const types: readonly MessageType[] = [
     isBlocked: () => false,
   }).messages,
   ...createProofKeysModule().messages,
-  ...createShieldedModule(services).messages,
+  ...createShieldedModule({ ...services, idsPayingShielded: () => [] }).messages,
   ...createRollupModule({
     ...services,
     isContract: () => false,

@@ -3,6 +3,7 @@ import type { PlantedBug } from "./planted-bug.ts";
 const machine = "node/src/cluster/machine/cross-cluster/cross-cluster-state.ts";
 const judge = "node/src/cluster/machine/cross-cluster/check-part.ts";
 const fires = ["ATOMICITY", "LIVENESS", "DIVERGED", "LINEARIZABILITY", "WRITE_LOST"];
+const shielded = { kind: "across", fixed: { isShielded: true } } as const;
 
 export const acrossBugs: readonly PlantedBug[] = [
   {
@@ -143,5 +144,66 @@ export const acrossBugs: readonly PlantedBug[] = [
     harness: { kind: "across", fixed: {} },
     fires,
     seedsMax: 20,
+  },
+];
+
+/** In payments from the shielded pool. */
+export const marketBugs: readonly PlantedBug[] = [
+  {
+    name: "spends a reserved note",
+    mistake: "only a note that is spent for good counts as taken",
+    edits: [
+      {
+        file: "circuits/src/shielded/accounting.ts",
+        find: "  throw new TxError(shieldedRefusals.NULLIFIER_RESERVED, detail);\n",
+        replace: "",
+      },
+      {
+        file: "circuits/src/shielded/invariants.ts",
+        find: "faultOfReservations(store, idsPayingShielded(store))",
+        replace: "undefined",
+      },
+      {
+        file: "circuits/src/shielded/genesis.ts",
+        find: "if (fault !== undefined) list",
+        replace: "if (false) list",
+      },
+      {
+        file: "circuits/src/shielded/genesis.ts",
+        find: "if (store.has(nullifierKey(nullifier)))",
+        replace: "if (false)",
+      },
+    ],
+    harness: shielded,
+    fires: ["SUPPLY", "ATOMICITY"],
+    seedsMax: 10,
+  },
+  {
+    name: "pays for an aborted purchase",
+    mistake: "a shielded payment is made whatever the outcome",
+    edits: [
+      {
+        file: "circuits/src/shielded/reservations.ts",
+        find: "if (isCommitted) record(",
+        replace: "record(",
+      },
+    ],
+    harness: shielded,
+    fires: ["SUPPLY", "ATOMICITY"],
+    seedsMax: 10,
+  },
+  {
+    name: "counts one note for two sellers",
+    mistake: "a cluster does not ask whom a note was meant for",
+    edits: [
+      {
+        file: "circuits/src/notes/cluster-payment.ts",
+        find: " && names(note.memo, cluster)",
+        replace: "",
+      },
+    ],
+    harness: shielded,
+    fires: ["SUPPLY", "ATOMICITY"],
+    seedsMax: 10,
   },
 ];

@@ -1,6 +1,6 @@
 /** All planted bugs, and for each the first seed that finds it. */
 import { readFileSync, writeFileSync } from "node:fs";
-import { acrossBugs } from "./across-bugs.ts";
+import { acrossBugs, marketBugs } from "./across-bugs.ts";
 import { chainBugs } from "./chain-bugs.ts";
 import { clusterBugs } from "./cluster-bugs.ts";
 import { failoverBugs } from "./failover-bugs.ts";
@@ -26,6 +26,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   ...miningBugs,
   ...leaderBugs,
   ...shardBugs,
+  ...marketBugs,
 ];
 
 const seedsFile = new URL("seeds.json", import.meta.url);

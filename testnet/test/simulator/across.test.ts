@@ -22,6 +22,15 @@ describe("simulated clusters that a chain joins", () => {
     });
   }
 
+  for (let seed = 1; seed <= sized({ short: 1, long: 30 }); seed++) {
+    it(`conserve the pool and spend no note twice, with aborts and restores (seed ${seed})`, async () => {
+      const fixed = sized({ short: true, long: false }) ? { cluster: { faultyMs: 8_000 } } : {};
+      const result = await runAcrossSeed(drawAcrossOptions(seed, { ...fixed, isShielded: true }));
+      assert.equal(result.violation, undefined, describeAcrossFailure(result));
+      assert.ok(result.committed > 0 && result.aborted > 0, "both outcomes occur");
+    });
+  }
+
   it("replay a seed exactly", async () => {
     const options = drawAcrossOptions(9);
     assert.deepEqual(await runAcrossSeed(options), await runAcrossSeed(options));

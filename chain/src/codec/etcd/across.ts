@@ -21,6 +21,16 @@ import { responseHeaderWire, txnRequestWire } from "./kv.ts";
 /** This cluster's vote as already recorded on the chain, which it must honour. */
 export const boundAnswer = { open: 0, yes: 1, no: 2 } as const;
 
+/** What the leader found when it decrypted the shielded payment that a part discloses. */
+const partPaymentWire = message("pyralog.cluster.PartPayment", {
+  /** The shielded address that can spend the note: 64 bytes. */
+  payee: bytes(1),
+  amount: string(2),
+  /** Whether the transaction has no other part, so that this cluster's vote decides it. */
+  isOnlyPart: bool(3),
+});
+export type PartPayment = MessageValue<typeof partPaymentWire>;
+
 export const chainPartWire = message("pyralog.cluster.ChainPart", {
   id: uint64(1),
   /** 20 bytes. */
@@ -35,6 +45,8 @@ export const chainPartWire = message("pyralog.cluster.ChainPart", {
   refusal: string(7),
   /** The ciphertext of a part that could not be decrypted, for a leader that has the key. */
   sealed: bytes(8),
+  /** From feature level 2 on. */
+  payment: optional(9, partPaymentWire),
 });
 export type ChainPart = MessageValue<typeof chainPartWire>;
 
@@ -83,12 +95,22 @@ export const chainHeightWire = message("pyralog.cluster.ChainHeight", {
 });
 export type ChainHeight = MessageValue<typeof chainHeightWire>;
 
+/** What a transaction must pay for each key of a grant that it touches. */
+const grantPriceWire = message("pyralog.cluster.v1.GrantPrice", {
+  /** A shielded address: its owner and its encryption key, 32 bytes each. */
+  payee: bytes(1),
+  /** In the smallest unit of the chain's coin. */
+  amount: string(2),
+});
+export type GrantPrice = MessageValue<typeof grantPriceWire>;
+
 /** Lets a chain account read, or read and write, the keys under a prefix. */
 export const accountGrantWire = message("pyralog.cluster.v1.AccountGrant", {
   /** 20 bytes. */
   account: bytes(1),
   prefix: bytes(2),
   isReadOnly: bool(3),
+  price: optional(4, grantPriceWire),
 });
 export type AccountGrant = MessageValue<typeof accountGrantWire>;
 

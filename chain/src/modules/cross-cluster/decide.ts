@@ -27,13 +27,13 @@ import {
   type Kept,
   type Progress,
 } from "./records.ts";
-import { acrossAccount, type AcrossServices } from "./services.ts";
+import { acrossAccount, type VersionedServices } from "./services.ts";
 import { dueFromKey, dueKey, duePrefix, type Due } from "./state-keys.ts";
 import { answerState, outcome } from "./wire.ts";
 
 interface Deciding {
   readonly kept: Kept;
-  readonly services: AcrossServices;
+  readonly services: VersionedServices;
 }
 
 /** Whether no further answer could change the outcome. */
@@ -42,7 +42,7 @@ export function isSettled({ answers }: Progress): boolean {
 }
 
 /** @yields a pause */
-export function* endDue(context: BlockContext, services: AcrossServices): Work<void> {
+export function* endDue(context: BlockContext, services: VersionedServices): Work<void> {
   const { store, block } = context;
   const due: Due[] = [];
   for (const [key] of store.scan({ prefix: duePrefix, keysOnly: true })) {
@@ -61,7 +61,7 @@ export function* endDue(context: BlockContext, services: AcrossServices): Work<v
 /** Runs up to three times per transaction: at its outcome, its deadline and its deletion. */
 function end(
   context: Context,
-  { due, services }: { readonly due: Due; readonly services: AcrossServices },
+  { due, services }: { readonly due: Due; readonly services: VersionedServices },
 ): void {
   const { store } = context;
   const kept = readKept(store, due.id);
@@ -85,6 +85,9 @@ function decide(context: Context, { kept, services }: Deciding): void {
       to: isCommitted ? block.addresses.require(to, "recipient") : sender,
       coins: coinsFromMessage(amount),
     });
+  }
+  if (record.hasShieldedPayment) {
+    defined(services.pool, "only a pool reserves notes").settle(context, { id, isCommitted });
   }
   const decided = {
     answers: progress.answers,

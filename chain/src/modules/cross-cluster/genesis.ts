@@ -31,18 +31,21 @@ import { answerState, outcome, type Participant } from "./wire.ts";
 
 export function initGenesis(
   context: GenesisContext,
-  { genesis, version }: { readonly genesis: GenesisNode; readonly version: number },
+  from: { readonly genesis: GenesisNode; readonly version: number; readonly hasPool: boolean },
 ): void {
   const { store } = context;
+  const { genesis, version, hasPool } = from;
   writeParams(store, paramsFromGenesis(genesis.at("params"), version));
   const lastId = genesis.at("last_id").whole(0n);
   writeLastId(store, lastId);
-  for (const node of genesis.at("transactions").items()) addTransaction(context, { node, lastId });
+  for (const node of genesis.at("transactions").items()) {
+    addTransaction(context, { node, lastId, hasPool });
+  }
 }
 
 function addTransaction(
   { store, block }: GenesisContext,
-  source: { readonly node: GenesisNode; readonly lastId: bigint },
+  source: { readonly node: GenesisNode; readonly lastId: bigint; readonly hasPool: boolean },
 ): void {
   const { node, lastId } = source;
   const id = node.at("id").whole(0n);
@@ -64,7 +67,11 @@ function addTransaction(
     deadline: node.at("deadline").whole(0n),
     submittedHeight: node.at("submitted_height").whole(0n),
     answerFee: coinsFrom(node.at("answer_fee")),
+    hasShieldedPayment: node.at("has_shielded_payment").flag(false),
   };
+  if (record.hasShieldedPayment && !source.hasPool) {
+    node.at("has_shielded_payment").refuse("write version 3 of the modules across and shielded");
+  }
   const progress = {
     answers: Uint8Array.from(clusters, ({ answer }) => answer),
     outcome: numberOf(node.at("outcome"), outcome),
@@ -133,6 +140,7 @@ export function* exportGenesis({ store }: QueryContext): Work<JsonObject> {
           decided_height: message.decidedHeight.toString(),
           outcome: nameOf(message.outcome, outcome),
           answer_fee: coinsToJson(message.answerFee),
+          ...(message.hasShieldedPayment ? { has_shielded_payment: true } : {}),
           due_height: height.toString(),
         };
       },

@@ -8,7 +8,7 @@ import { authz, txBodyWire, txRawWire, type Any } from "#codec";
 import { bytesFromBech32 } from "#crypto";
 import { createAddress, type Address, type ChainEvent, type TxResult } from "#types";
 import { eventTypes } from "./events.ts";
-import { submitWire } from "./wire.ts";
+import { submitShieldedWire, submitWire, type ShieldedPayment } from "./wire.ts";
 
 export interface HeightEvents {
   readonly height: bigint;
@@ -31,7 +31,15 @@ interface SubmittedPart {
   readonly sealed: Uint8Array;
   /** The last height at which it may be decided. */
   readonly deadline: bigint;
+  /** Present if the transaction has a shielded payment. */
+  readonly shielded?: {
+    readonly outputs: ShieldedPayment["outputs"];
+    /** Whether the transaction has no other part. */
+    readonly isOnlyPart: boolean;
+  };
 }
+
+const shieldedUrl = `/${submitShieldedWire.name}`;
 
 export function readHeightEvents(block: {
   readonly height: bigint;
@@ -73,13 +81,15 @@ function partsOf(
   const submissions = submissionsIn(txBodyWire.decode(bodyBytes).messages);
   return events.flatMap((event, index) => {
     const message = defined(submissions[index], "a submission stands in its transaction");
-    const { sender, parts, deadline } = submitWire.decode(message.value);
+    const { sender, parts, deadline, shieldedPayment } = submitShieldedWire.decode(message.value);
+    const shielded = { outputs: shieldedPayment.outputs, isOnlyPart: parts.length === 1 };
     return parts.map(({ cluster, sealed }) => ({
       id: BigInt(attribute(event, "id")),
       sender: addressOf(sender),
       cluster: addressOf(cluster),
       sealed,
       deadline,
+      ...(message.typeUrl === shieldedUrl ? { shielded } : {}),
     }));
   });
 }
@@ -87,7 +97,8 @@ function partsOf(
 /** Includes those inside `MsgExec`, whose sender is the granter and not the signer. */
 function submissionsIn(messages: readonly Any[]): readonly Any[] {
   return messages.flatMap((message) => {
-    if (message.typeUrl === `/${submitWire.name}`) return [message];
+    if (message.typeUrl === `/${submitWire.name}` || message.typeUrl === shieldedUrl)
+      return [message];
     const isExec = message.typeUrl === `/${authz.msgExecWire.name}`;
     return isExec ? submissionsIn(authz.msgExecWire.decode(message.value).msgs) : [];
   });

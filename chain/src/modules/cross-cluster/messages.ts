@@ -12,6 +12,7 @@ export interface Submission {
   /** The sum of all payments. */
   readonly total: Coins;
   readonly deadline: bigint;
+  readonly hasShieldedPayment: boolean;
 }
 
 export function parseSubmit(message: MsgSubmit, addresses: Addresses): Submission {
@@ -37,6 +38,7 @@ export function parseSubmit(message: MsgSubmit, addresses: Addresses): Submissio
     payments,
     total: payments.reduce<Coins>((sum, { coins }) => addCoins(sum, coins), []),
     deadline: message.deadline,
+    hasShieldedPayment: false,
   };
 }
 

@@ -4,6 +4,7 @@
  */
 import { assert, defined, emptyBytes } from "#base";
 import {
+  bool,
   bytes,
   coinWire,
   enumeration,
@@ -38,6 +39,7 @@ const recordWire = message("pyralog.across.v1.Record", {
   deadline: int64(4),
   submittedHeight: int64(5),
   answerFee: repeated(6, coinWire),
+  hasShieldedPayment: bool(7),
 });
 type Record = MessageValue<typeof recordWire>;
 
@@ -82,6 +84,15 @@ export function* everyKept(store: Store): Iterable<Kept> {
     const id = idFromKey(key.subarray(progressPrefix.length));
     yield defined(readKept(store, id), "what has come far is there");
   }
+}
+
+/** The pending transactions for which the shielded pool must have a reservation, in order. */
+export function idsPayingShielded(store: Store): readonly bigint[] {
+  const ids: bigint[] = [];
+  for (const kept of everyKept(store)) {
+    if (isWaiting(kept) && kept.record.hasShieldedPayment) ids.push(kept.id);
+  }
+  return ids;
 }
 
 export function writeKept(store: Store, { id, record, progress }: Kept): void {

@@ -105,7 +105,7 @@ function hold(context: Context, held: Submitting & { readonly answerFee: Coins }
 
 function keep(context: Context, kept: Submitting & { readonly answerFee: Coins }): bigint {
   const { store, block } = context;
-  const { sender, parts, payments, deadline } = kept.submission;
+  const { sender, parts, payments, deadline, hasShieldedPayment } = kept.submission;
   const { addresses } = block;
   const id = readLastId(store) + 1n;
   writeLastId(store, id);
@@ -119,6 +119,7 @@ function keep(context: Context, kept: Submitting & { readonly answerFee: Coins }
     deadline,
     submittedHeight: block.height,
     answerFee: kept.answerFee.map(coinToMessage),
+    hasShieldedPayment,
   };
   const answers = new Uint8Array(parts.length);
   const progress = { answers, outcome: outcome.waiting, decidedHeight: 0n };

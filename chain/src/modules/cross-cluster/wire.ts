@@ -2,6 +2,7 @@
 import {
   bool,
   bytes,
+  byteStrings,
   coinWire,
   createUpdateParamsWire,
   embedded,
@@ -29,11 +30,20 @@ export const partWire = message(name("Part"), {
   sealed: bytes(2),
 });
 
+/** Lets the paid cluster decrypt the one output of the shielded payment that is meant for it. */
+const disclosureWire = message(name("Disclosure"), {
+  /** The shielded address: its owner and its encryption key, 32 bytes each. */
+  payee: bytes(1),
+  ephemeralSecret: bytes(2),
+});
+export type Disclosure = MessageValue<typeof disclosureWire>;
+
 /** A part's plaintext. `sealPart` binds it to the chain, the sender and the cluster. */
 export const partPlainWire = message(name("PartPlain"), {
   txn: embedded(1, etcd.txnRequestWire),
   /** The X25519 key to encrypt read results to; empty if they are not wanted. */
   replyKey: bytes(2),
+  disclosure: optional(3, disclosureWire),
 });
 export type PartPlain = MessageValue<typeof partPlainWire>;
 
@@ -44,14 +54,41 @@ export const paymentWire = message(name("Payment"), {
 });
 export type PaymentMessage = MessageValue<typeof paymentWire>;
 
-export const submitWire = message(name("MsgSubmit"), {
+const submitFields = {
   sender: string(1),
   parts: repeated(2, partWire),
   payments: repeated(3, paymentWire),
   /** The last height at which it may be decided. */
   deadline: int64(4),
-});
+};
+
+export const submitWire = message(name("MsgSubmit"), submitFields);
 export type MsgSubmit = MessageValue<typeof submitWire>;
+
+const shieldedOutputWire = message(name("ShieldedOutput"), {
+  commitment: bytes(1),
+  ciphertext: bytes(2),
+});
+
+/** A transfer within the shielded pool, without a fee, that is made if the transaction commits. */
+const shieldedPaymentWire = message(name("ShieldedPayment"), {
+  anchor: bytes(1),
+  nullifiers: byteStrings(2),
+  outputs: repeated(3, shieldedOutputWire),
+  proof: bytes(4),
+});
+export type ShieldedPayment = MessageValue<typeof shieldedPaymentWire>;
+
+/** A message of its own, because one with a proof is admitted by other rules. */
+export const submitShieldedWire = message(name("MsgSubmitShielded"), {
+  ...submitFields,
+  shieldedPayment: embedded(5, shieldedPaymentWire),
+});
+export type MsgSubmitShielded = MessageValue<typeof submitShieldedWire>;
+
+export const submitShieldedResponseWire = message(name("MsgSubmitShieldedResponse"), {
+  id: uint64(1),
+});
 
 export const submitResponseWire = message(name("MsgSubmitResponse"), { id: uint64(1) });
 
@@ -124,6 +161,7 @@ export const transactionWire = message(name("Transaction"), {
   outcome: outcomeField(8),
   /** The deposit held for each outstanding vote. */
   answerFee: repeated(9, coinWire),
+  hasShieldedPayment: bool(10),
 });
 export type TransactionMessage = MessageValue<typeof transactionWire>;
 

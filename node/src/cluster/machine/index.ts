@@ -14,6 +14,7 @@ export type {
 export { bulkLimits } from "#cluster/shards";
 export { checkBulkBatch } from "./bulk-writes.ts";
 export { restoredNote } from "./cross-cluster/backlog.ts";
+export { deliveryHeights } from "./cross-cluster/check-price.ts";
 export { checkPartRequest, type Evaluation } from "./cross-cluster/check-part.ts";
 export type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 export {

@@ -150,6 +150,10 @@ const refusals = {
     "transaction is committed; resolve the earlier in-doubt transactions to apply it",
   ),
   ACCOUNT_INVALID: refusal(invalidArgument, "an account of the chain has 20 bytes"),
+  PRICE_INVALID: refusal(
+    invalidArgument,
+    "a price is a whole number from 1 to 2^128 - 1, and a shielded address of 64 bytes",
+  ),
 
   ENGINE_UNSUPPORTED: refusal(failedPrecondition, 'not supported with cluster.engine = "etcd"'),
   /** For an external etcd; the detail tells the operator what to change. */

@@ -3,6 +3,7 @@
  * cluster's votes back. `Participant` decides what to do; this driver carries it out.
  */
 import type { PreparedPart } from "#cluster/machine";
+import { featureLevel } from "#cluster/mvcc";
 import {
   Participant,
   type ParticipantEffect,
@@ -65,7 +66,11 @@ class ChainFollower implements Follower {
     const { chain, state } = this.#parts;
     this.#term = term;
     this.#isRefused = false;
-    this.#federation = new Participant({ ...chain, state: () => state.machine.across });
+    const open: ChainLink["open"] = (part) => {
+      const hasPrices = state.machine.features.level >= featureLevel.recovery;
+      return chain.open(hasPrices ? part : { sender: part.sender, sealed: part.sealed });
+    };
+    this.#federation = new Participant({ ...chain, open, state: () => state.machine.across });
     this.#step(this.#federation, { kind: "height", height: this.#height });
   }
 

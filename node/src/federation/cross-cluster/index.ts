@@ -10,6 +10,7 @@ export { followChain, type ChainLink } from "./chain-follower.ts";
 export { ChainGateway, type ChainGatewayParts } from "./chain-gateway.ts";
 export type { ChainCall, ChainRequest } from "./chain-messages.ts";
 export { InDoubtReporter } from "./in-doubt-reporter.ts";
+export { PartOpener } from "./part-opener.ts";
 export type { Gap, Recalled } from "./machine/gap.ts";
 export {
   Participant,

@@ -1,22 +1,21 @@
 /** The chain as the cluster's thread knows it: through messages to and from the node. */
 import { CryptoError, type Crypto } from "@pyralog/chain/crypto";
 import { emptyBytes } from "@pyralog/chain/base";
-import { openPart, sealReads } from "@pyralog/chain/modules";
+import { sealReads } from "@pyralog/chain/modules";
 import { createAddress, type Address } from "@pyralog/chain/types";
 import {
   InDoubtReporter,
   followChain,
+  PartOpener,
   type ChainCall,
   type ChainRequest,
   type DueAnswer,
   type HeightsRead,
-  type OpenedPart,
   type Recalled,
-  type SubmittedPart,
 } from "#federation/cross-cluster";
 import type { PreparedPart } from "#cluster/machine";
 import type { ClusterMember } from "#cluster/drivers";
-import { systemEntropy, systemTimers } from "#io";
+import { loadNoteCipher, systemEntropy, systemTimers } from "#io";
 import type { Log } from "#ports";
 import type { ClusterOrder } from "./thread-messages.ts";
 
@@ -68,19 +67,20 @@ export class ThreadChain {
   }
 
   #follow(cluster: Address): void {
-    const { member, order, tell } = this.#parts;
+    const { member, order, crypto, tell } = this.#parts;
+    const opener = new PartOpener({ ...order, crypto, cluster, loadCipher: loadNoteCipher });
     const { deadlineHeightsMax, accountKeysMax } = order.config;
     followChain(member, {
       cluster,
       limits: { deadlineHeightsMax: BigInt(deadlineHeightsMax), accountKeysMax },
       initialHeight: order.initialHeight,
-      open: (part) => this.#open(part, cluster),
+      open: (part) => opener.open(part),
       read: (from) =>
-        new Promise((resolve) => {
+        new Promise<HeightsRead>((resolve) => {
           const number = ++this.#count;
           this.#reads.set(number, resolve);
           tell({ kind: "read", number, from });
-        }),
+        }).then((heights) => opener.prepare(heights)),
       recall: (gap) =>
         new Promise((resolve) => {
           const number = ++this.#count;
@@ -90,16 +90,6 @@ export class ThreadChain {
       answer: (parts) =>
         tell({ kind: "answer", answers: parts.map((part) => this.#answerTo(part, cluster)) }),
     });
-  }
-
-  #open(part: Pick<SubmittedPart, "sender" | "sealed">, cluster: Address): OpenedPart | undefined {
-    const { crypto, order } = this.#parts;
-    const place = { chainId: order.chainId, sender: createAddress(part.sender), cluster };
-    for (const secretKey of order.encryptionKeys) {
-      const opened = openPart({ ...place, crypto, secretKey, sealed: part.sealed });
-      if (opened !== undefined) return opened;
-    }
-    return undefined;
   }
 
   #answerTo(prepared: PreparedPart, cluster: Address): DueAnswer {

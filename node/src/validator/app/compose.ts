@@ -27,7 +27,7 @@ import { createComputeModule } from "@pyralog/circuits/compute";
 import { createPrivateContractsModule } from "@pyralog/circuits/private-contracts";
 import { createProofKeysModule } from "@pyralog/circuits/proof-keys";
 import { createRollupModule } from "@pyralog/circuits/rollup";
-import { createShieldedModule } from "@pyralog/circuits/shielded";
+import { createShieldedModule, poolKeeperOf } from "@pyralog/circuits/shielded";
 import { createContractsModule } from "@pyralog/contracts";
 import { createBankModule } from "@pyralog/governance/bank";
 import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
@@ -78,8 +78,9 @@ const lines: readonly Line[] = [
   },
   {
     name: "across",
-    version: 2,
-    create: ({ across }, version) => createAcrossModule(across, version),
+    version: 3,
+    create: ({ across, others }, version) =>
+      createAcrossModule({ ...across, pool: others.pool }, version),
   },
   {
     name: "evm",
@@ -94,7 +95,7 @@ const lines: readonly Line[] = [
   },
   {
     name: "shielded",
-    version: 2,
+    version: 3,
     create: ({ shielded }, version) => createShieldedModule(shielded, version),
   },
   {
@@ -185,6 +186,8 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["storage", 2],
       ["authz", 1],
       ["feegrant", 1],
+      ["across", 3],
+      ["shielded", 3],
     ]),
   ],
 ]);
@@ -230,6 +233,7 @@ function compose(versions: ModuleVersions, parts: NetworkParts): Composition {
     hasIdentityWork: (versions.get("membership") ?? 0) >= 4,
     acceptsInfinity: versions.get("rollup") === 1,
     rotationRefusal: featureRefusal(parts, "key-rotation"),
+    pool: poolKeeperOf(versions.get("shielded") ?? 0),
     finalityLag: finalityLagOf(parts),
     crypto: parts.crypto,
     isBlocked(address) {

@@ -2,8 +2,10 @@
 import {
   accountKeeper,
   consensusKeeper,
+  idsPayingShielded,
   type AcrossServices,
   type FinalityLag,
+  type PoolKeeper,
 } from "@pyralog/chain/modules";
 import { moduleAddress } from "@pyralog/chain/execution";
 import { isContract, type ContractServices } from "@pyralog/contracts";
@@ -44,6 +46,8 @@ export interface Others {
   readonly acceptsInfinity?: boolean;
   /** Why the consensus engine cannot rotate keys, if so. */
   readonly rotationRefusal?: string | undefined;
+  /** Undefined until the shielded pool can reserve notes. */
+  readonly pool?: PoolKeeper | undefined;
   readonly finalityLag: FinalityLag;
   /** Undefined if the network is only inspected. */
   readonly crypto: Crypto | undefined;
@@ -106,7 +110,7 @@ export function keepersOf(others: Others): ModuleKeepers {
       crypto,
     },
     across: { accounts: accountKeeper, coins, clusters: clusterKeeper, isBlocked, isSendEnabled },
-    shielded: { coins, isBlocked, isSendEnabled },
+    shielded: { coins, isBlocked, isSendEnabled, idsPayingShielded },
     rollup: {
       coins,
       isBlocked,

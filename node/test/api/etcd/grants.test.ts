@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
+import { raiseLevelRequest } from "#cluster/machine";
 import { LoneCluster } from "../../../../testnet/test/kit/lone-cluster.ts";
 import { ClusterHandler } from "../../../src/api/etcd/cluster-handler.ts";
 import type { Caller } from "../../../src/api/grpc/method.ts";
@@ -58,6 +59,20 @@ describe("the service of grants", () => {
 
   it("requires 20-byte account addresses", async () => {
     await assert.rejects(grant("a/", { account: new Uint8Array(19) }), { code: "ACCOUNT_INVALID" });
+  });
+
+  it("takes a valid price, once every member would charge it", async () => {
+    const price = { payee: new Uint8Array(64), amount: "5" };
+    await assert.rejects(grant("a/", { price }), { code: "FEATURE_LEVEL_LOW" });
+    await backend.propose(raiseLevelRequest(2));
+    const amounts = ["", "0", "05", "-1", "1e3", String(2n ** 128n)];
+    for (const change of [...amounts.map((amount) => ({ amount })), { payee: account }]) {
+      await assert.rejects(grant("a/", { price: { ...price, ...change } }), {
+        code: "PRICE_INVALID",
+      });
+    }
+    await grant("a/", { price });
+    assert.deepEqual(backend.machine.across.grants.list()[0]?.price, price);
   });
 
   it("lets the cluster skip pruned blocks", async () => {

@@ -62,7 +62,7 @@ export async function playRestore({ cluster, mistakes, names, seed }: Scene): Pr
 }
 
 /** Restores onto an empty disk, so that only the backup and the clock reveal earlier state. */
-async function restoreOn(
+export async function restoreOn(
   cluster: SimCluster,
   { name, backup }: { readonly name: string; readonly backup: readonly Uint8Array[] },
 ): Promise<void> {

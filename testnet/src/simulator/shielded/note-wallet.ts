@@ -2,6 +2,7 @@
 import { bigEndian, defined, fromBigEndian } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import { sha256 } from "@pyralog/chain/crypto";
+import type { acrossWires } from "@pyralog/chain/modules";
 import {
   appendWithPaths,
   assetOfCoin,
@@ -38,6 +39,10 @@ export interface Move {
   readonly fee?: bigint;
   /** A payment to another owner inside the pool. */
   readonly pays?: { readonly owner: bigint; readonly amount: bigint };
+  /** Encrypts the note of `pays`, for a cluster that checks it. */
+  readonly seal?: (note: MadeNote) => Uint8Array;
+  /** The hash of a cross-cluster transaction. */
+  readonly binding?: Uint8Array;
   readonly sender: Signatory;
   readonly receiver?: Signatory;
 }
@@ -55,6 +60,8 @@ export class NoteWallet {
   readonly #secrets: { readonly spendKey: bigint; readonly nullifyingKey: bigint };
   #paths: OwnPaths = { frontier: emptyFrontier, kept: [] };
   #notes: readonly OwnNote[] = [];
+  /** By the note's blinding. */
+  readonly #ciphertexts = new Map<bigint, Uint8Array>();
   #drawn = 0n;
   readonly #seed: bigint;
 
@@ -122,6 +129,14 @@ export class NoteWallet {
     return this.transferOf(this.join(move, notes), move);
   }
 
+  /** Builds the payment of a cross-cluster transaction. */
+  payment(
+    move: Move,
+    notes: readonly OwnNote[] = this.notes.slice(0, 2),
+  ): acrossWires.ShieldedPayment {
+    return this.#partsOf(this.join(move, notes));
+  }
+
   /** Wraps a statement, which may be false, in a message. */
   transferOf(split: JoinSplit, { sender, receiver, leaves = 0n }: Move): Any {
     const value = {
@@ -143,11 +158,14 @@ export class NoteWallet {
       ...(pays === undefined ? [] : [{ ...pays, blinding: this.#draw() }]),
       { owner: this.owner, amount: change, blinding: this.#draw() },
     ];
+    const [first] = made;
+    if (first !== undefined && move.seal) this.#ciphertexts.set(first.blinding, move.seal(first));
     const context = contextOf({
       chainId: this.#chainId,
       sender: move.sender.bytes,
       receiver: move.receiver?.bytes ?? new Uint8Array(0),
-      ciphertexts: [noCiphertext, noCiphertext],
+      ciphertexts: [this.#ciphertextOf(first), noCiphertext],
+      binding: move.binding,
     });
     return { ...this.#split({ inputs: notes, made }), enters, leaves, fee, context };
   }
@@ -177,15 +195,11 @@ export class NoteWallet {
     };
   }
 
-  #partsOf(split: JoinSplit): {
-    readonly anchor: Uint8Array;
-    readonly nullifiers: readonly Uint8Array[];
-    readonly outputs: readonly {
-      readonly commitment: Uint8Array;
-      readonly ciphertext: Uint8Array;
-    }[];
-    readonly proof: Uint8Array;
-  } {
+  #ciphertextOf(note: MadeNote | undefined): Uint8Array {
+    return this.#ciphertexts.get(note?.blinding ?? 0n) ?? noCiphertext;
+  }
+
+  #partsOf(split: JoinSplit): acrossWires.ShieldedPayment {
     const commitments = commitmentsOf(split);
     for (const [at, commitment] of commitments.entries()) {
       this.#proofs.tell(defined(split.outputs[at], "each commitment has a note"), commitment);
@@ -193,9 +207,9 @@ export class NoteWallet {
     return {
       anchor: bytesFromField(split.anchor),
       nullifiers: nullifiersOf(split).map(bytesFromField),
-      outputs: commitments.map((commitment) => ({
+      outputs: commitments.map((commitment, at) => ({
         commitment: bytesFromField(commitment),
-        ciphertext: noCiphertext,
+        ciphertext: this.#ciphertextOf(split.outputs[at]),
       })),
       proof: this.#proofs.prove(split),
     };

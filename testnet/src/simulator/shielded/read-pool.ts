@@ -1,5 +1,6 @@
 /** Reads a node's shielded pool through the queries that wallets use. */
 import type { Application } from "@pyralog/chain/abci";
+import { fromBigEndian } from "@pyralog/chain/base";
 import { shieldedWires } from "@pyralog/circuits/notes";
 import { ask } from "../node-contents.ts";
 
@@ -10,6 +11,16 @@ const pageMax = 1000;
 export function readPool(application: Application): shieldedWires.Pool {
   const data = new Uint8Array(0);
   return queryWires.Pool.response.decode(ask(application, { path: `${service}/Pool`, data }));
+}
+
+/** The reserved nullifiers. One page holds those of a simulation. */
+export function readReservations(application: Application): ReadonlySet<bigint> {
+  const { request, response } = queryWires.Reservations;
+  const data = request.encode({ pagination: undefined });
+  const { reservations } = response.decode(
+    ask(application, { path: `${service}/Reservations`, data }),
+  );
+  return new Set(reservations.flatMap(({ nullifiers }) => nullifiers.map(fromBigEndian)));
 }
 
 /** All transfers from index `first` on. */

@@ -2,15 +2,15 @@
  * Users of a simulated shielded pool: they deposit, pay and withdraw, and some try double spends
  * through two nodes, or false proofs. Their notes must always sum to the pool's balance.
  */
-import { fromBigEndian, hexFromBytes, type Prng } from "@pyralog/chain/base";
+import type { Prng } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import type { Crypto } from "@pyralog/chain/crypto";
 import type { ProofChecker, Timers } from "@pyralog/node/ports";
 import { signTx } from "@pyralog/sdk/client";
-import { violation } from "#checkers";
 import { accountOf } from "../node-contents.ts";
 import { simAccount, simChainId, simDenom, simGasPrice, type SimAccount } from "../sim-genesis.ts";
 import type { SimNode } from "../sim-node.ts";
+import { checkPool } from "./check-pool.ts";
 import { NoteWallet, type Move } from "./note-wallet.ts";
 import { readPool, readTransfers } from "./read-pool.ts";
 import { StandInProofs } from "./stand-in.ts";
@@ -162,23 +162,9 @@ export class SimPool {
       Number(other.pool.transfers - one.pool.transfers),
     )[0];
     if (latest === undefined) return;
-    const { application, pool } = latest;
-    let held = 0n;
-    for (const { wallet } of this.#people) {
-      wallet.see(readTransfers(application, wallet.seen));
-      held += wallet.balance;
-    }
-    if (held.toString() !== pool.balance) {
-      throw violation("SUPPLY", { notes: held, pool: pool.balance });
-    }
-    const spent = new Set<string>();
-    for (const { index, nullifiers } of readTransfers(application, 0n)) {
-      for (const nullifier of nullifiers) {
-        const name = hexFromBytes(nullifier);
-        if (spent.has(name))
-          throw violation("SUPPLY", { index, nullifier: fromBigEndian(nullifier) });
-        spent.add(name);
-      }
-    }
+    checkPool(
+      latest.application,
+      this.#people.map(({ wallet }) => wallet),
+    );
   }
 }

@@ -18,7 +18,7 @@ export async function grantKeys(
   context: Context,
   { account, prefix, isReadOnly, ...place }: Named & { readonly isReadOnly: boolean },
 ): Promise<void> {
-  const grant = { ...grantNamed(context, { account, prefix }), isReadOnly };
+  const grant = { ...grantNamed(context, { account, prefix }), isReadOnly, price: undefined };
   const work = async (node: DataNode): Promise<unknown> => node.call(grantMethods.grant, { grant });
   const json = grantJson(context, grant);
   if (isDryRun(context, `grant ${json.account} ${json.access} access to ${keysText(prefix)}`))

@@ -28,6 +28,8 @@ import { heldRanges, readRanges } from "./written-ranges.ts";
  * - `table`: a value does not fit a strict table.
  * - `shard`: a shard with some of its keys does not answer, or refuses them.
  * - `permission`: the operator has not granted all that it touches to the account.
+ * - `price`: its shielded payment does not cover the keys of priced grants.
+ * - `delivery`: it reads such keys, and could abort after their values have been sent.
  * - `deadline`: it lies further ahead than the operator allows locks to last.
  * - `held`: another transaction locks one of the keys.
  * - `keys`: the account would lock more keys than the operator allows.

@@ -34,10 +34,15 @@ export class Grants {
     else this.#store.set(name, etcd.accountGrantWire.encode(grant));
   }
 
+  of(account: Uint8Array): readonly etcd.AccountGrant[] {
+    return this.#store
+      .scan(nameOf(account))
+      .map(([, encoded]) => etcd.accountGrantWire.decode(encoded));
+  }
+
   accessOf(account: Uint8Array): KeyAccess {
     const [readable, writable] = [new RangeUnion(), new RangeUnion()];
-    for (const [, encoded] of this.#store.scan(nameOf(account))) {
-      const { prefix, isReadOnly } = etcd.accountGrantWire.decode(encoded);
+    for (const { prefix, isReadOnly } of this.of(account)) {
       readable.add(rangeOfPrefix(prefix));
       if (!isReadOnly) writable.add(rangeOfPrefix(prefix));
     }
@@ -58,7 +63,7 @@ function nameOf(account: Uint8Array): string {
   return `${notesPrefix}${hexFromBytes(account)}/`;
 }
 
-function rangeOfPrefix(prefix: Uint8Array): KeyRange {
+export function rangeOfPrefix(prefix: Uint8Array): KeyRange {
   const last = prefix.findLastIndex((byte) => byte < 0xff);
   const from = latin1FromBytes(prefix);
   if (last < 0) return { from, to: endless };

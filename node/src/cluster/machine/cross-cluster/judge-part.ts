@@ -11,6 +11,7 @@ import {
   type CheckedPart,
   type Evaluation,
 } from "./check-part.ts";
+import { checkPrice } from "./check-price.ts";
 import { stage, type PreparedPart } from "./prepared-part.ts";
 import { heldRanges } from "./written-ranges.ts";
 
@@ -41,6 +42,8 @@ export function judgePart(judge: Judge, { part, height }: Asked): Found {
   if (txn === undefined) return no(part.refusal);
   const error = judge.refusalOf({ ...etcd.internalRaftRequestWire.empty(), txn });
   if (error !== undefined) return no(error.code === "TABLE_MISFIT" ? "table" : "space");
+  const unpaid = checkPrice({ part, txn, grants: judge.grants.of(account), height: height.height });
+  if (unpaid !== undefined) return no(unpaid);
   const limits = { keysMax: height.accountKeysMax, readsBytesMax: readsBytesMaxOf(part, height) };
   const isLate = deadline - height.height > height.deadlineHeightsMax;
   if (judge.isSharded(txn)) {

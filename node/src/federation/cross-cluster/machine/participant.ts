@@ -8,7 +8,12 @@ import { etcd } from "@pyralog/chain/codec";
 import { sealBytes } from "@pyralog/chain/crypto";
 import type { HeightEvents } from "@pyralog/chain/modules";
 import { createAddress } from "@pyralog/chain/types";
-import { stage, type CrossClusterState, type PreparedPart } from "#cluster/machine";
+import {
+  deliveryHeights,
+  stage,
+  type CrossClusterState,
+  type PreparedPart,
+} from "#cluster/machine";
 import type { Gap, Recalled } from "./gap.ts";
 
 /** Without events the cluster records its height this often, which bounds re-reading. */
@@ -28,12 +33,13 @@ export interface ParticipantOptions {
   >;
   readonly initialHeight: bigint;
   /** Returns undefined if decryption fails. */
-  readonly open: (part: Pick<SubmittedPart, "sender" | "sealed">) => OpenedPart | undefined;
+  readonly open: (part: SealedPart) => OpenedPart | undefined;
   readonly limits: Pick<etcd.ChainHeight, "deadlineHeightsMax" | "accountKeysMax">;
 }
 
 export type SubmittedPart = HeightEvents["submitted"][number];
-export type OpenedPart = Pick<etcd.ChainPart, "txn" | "replyKey">;
+export type SealedPart = Pick<SubmittedPart, "sender" | "sealed" | "shielded">;
+export type OpenedPart = Pick<etcd.ChainPart, "txn" | "replyKey" | "payment">;
 
 export type ParticipantInput =
   /** The newest height that is final. */
@@ -285,7 +291,10 @@ export class Participant {
     const lacking = waiting.filter((one) => !one.isAnswered && one.stage !== stage.voting);
     const ids = new Set(lacking.map(({ part }) => part.id));
     for (const id of this.#given.keys()) if (!ids.has(id)) this.#given.delete(id);
-    const parts = lacking.filter(({ part }) => {
+    const parts = lacking.filter(({ part, isYes }) => {
+      // A vote that misses the deadline still reveals its values, and is not paid for them.
+      const isSale = isYes && part.payment !== undefined && part.replyKey.length > 0;
+      if (isSale && part.deadline - this.#tip < deliveryHeights.late) return false;
       const given = this.#given.get(part.id);
       return given === undefined || this.#tip - given >= heightsPerAnswer;
     });

@@ -86,6 +86,15 @@ describe("a cluster's side of transactions across clusters", () => {
       ...more,
     });
 
+  it("withholds the values of a sale when its vote could miss the deadline", () => {
+    const payment = { payee: sealed, amount: "5", isOnlyPart: true };
+    waiting = [5n, 6n].map((deadline) => {
+      const one = prepared(deadline);
+      return { ...one, part: { ...one.part, deadline, payment, replyKey: sealed } };
+    });
+    assert.deepEqual(aFederation().step(tip(1n)), [{ kind: "answer", parts: waiting.slice(1) }]);
+  });
+
   it("reads new heights, and proposes the relevant ones in order", () => {
     const federation = aFederation();
     assert.deepEqual(federation.step(tip(4n)), [{ kind: "read", from: 2n }]);

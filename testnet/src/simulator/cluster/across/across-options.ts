@@ -7,6 +7,8 @@ import {
 
 export interface AcrossSeedOptions {
   readonly seed: number;
+  /** Runs the chain's real application, with shielded payments and restores. */
+  readonly isShielded: boolean;
   readonly clusters: number;
   readonly payers: number;
   /** Loss rate of vote messages to the chain. */
@@ -34,6 +36,7 @@ export function drawAcrossOptions(seed: number, fixed: FixedAcrossOptions = {}):
   });
   return {
     seed,
+    isShielded: false,
     clusters: 2 + prng.below(3),
     payers: 2 + prng.below(3),
     answersLostPerMille: prng.below(300),

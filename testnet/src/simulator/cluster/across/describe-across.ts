@@ -15,6 +15,6 @@ export function describeAcrossFailure(result: AcrossSeedResult): string {
   return [
     describeAcrossOptions(options),
     `broken after ${(simulatedMs / 1000).toFixed(1)} simulated seconds: ${what}`,
-    `replay with: npm run sim -- --across --seed ${options.seed}`,
+    `replay with: npm run sim -- --across${options.isShielded ? " --shields" : ""} --seed ${options.seed}`,
   ].join("\n");
 }

@@ -4,7 +4,12 @@ import { etcd } from "@pyralog/chain/codec";
 import type { HeightEvents } from "@pyralog/chain/modules";
 import { createAddress, type Address } from "@pyralog/chain/types";
 import type { PreparedPart } from "@pyralog/node/cluster/machine";
-import type { HeightsRead, SubmittedPart } from "@pyralog/node/federation/cross-cluster";
+import type {
+  HeightsRead,
+  OpenedPart,
+  SubmittedPart,
+} from "@pyralog/node/federation/cross-cluster";
+import type { Coordinator } from "./joined-clusters.ts";
 
 export interface Submission {
   /** By cluster index. */
@@ -27,7 +32,7 @@ interface Answer {
 /** Small, so that a lagging cluster needs many reads. */
 const heightsAtOnce = 5;
 
-export class SimChain {
+export class SimChain implements Coordinator {
   readonly outcomes = new Map<bigint, boolean>();
   /** The values read by each cluster whose vote counted. */
   readonly reads = new Map<bigint, etcd.TxnResponse[]>();
@@ -43,6 +48,10 @@ export class SimChain {
 
   get waitingCount(): number {
     return this.#waiting.size + this.#submitted.length;
+  }
+
+  participantOf(cluster: number): ReturnType<Coordinator["participantOf"]> {
+    return { cluster: addressOf(cluster), open: openPart };
   }
 
   submit(submission: Submission): bigint {
@@ -81,12 +90,7 @@ export class SimChain {
   }
 
   read(from: bigint): HeightsRead {
-    const start = Number(from) - 1;
-    const heights = this.#heights.slice(start, start + heightsAtOnce);
-    const events = heights.filter(
-      ({ submitted, answered, decided }) => submitted.length + answered.length + decided.length > 0,
-    );
-    return { base: 1n, through: BigInt(start + heights.length), events };
+    return readFrom(this.#heights, from);
   }
 
   #admit(
@@ -118,16 +122,23 @@ export class SimChain {
   }
 }
 
+/** `all` has every height from 1 on. */
+export function readFrom(all: readonly HeightEvents[], from: bigint): HeightsRead {
+  const start = Number(from) - 1;
+  const heights = all.slice(start, start + heightsAtOnce);
+  const events = heights.filter(
+    ({ submitted, answered, decided }) => submitted.length + answered.length + decided.length > 0,
+  );
+  return { base: 1n, through: BigInt(start + heights.length), events };
+}
+
 export const simSender: Address = createAddress(new Uint8Array(20).fill(0xaa));
 
-export function addressOf(cluster: number): Address {
+function addressOf(cluster: number): Address {
   return createAddress(new Uint8Array(20).fill(cluster + 1));
 }
 
 /** Parts are not encrypted in this model. */
-export function openPart({ sealed }: Pick<SubmittedPart, "sealed">): {
-  readonly txn: etcd.TxnRequest;
-  readonly replyKey: Uint8Array;
-} {
-  return { txn: etcd.txnRequestWire.decode(sealed), replyKey: emptyBytes };
+function openPart({ sealed }: Pick<SubmittedPart, "sealed">): OpenedPart {
+  return { txn: etcd.txnRequestWire.decode(sealed), replyKey: emptyBytes, payment: undefined };
 }
