@@ -3,7 +3,7 @@
  * modules in one row may not import each other.
  */
 export const layers: readonly (readonly string[])[] = [
-  ["chain/base", "explorer/api", "explorer/site"],
+  ["chain/base", "chain/platform", "explorer/api", "explorer/site"],
   ["chain/codec", "chain/crypto", "chain/query", "chain/stamps", "node/ports", "node/log"],
   ["chain/merkle", "grpc"],
   ["chain/types", "chain/raft", "chain/history"],
@@ -58,10 +58,12 @@ export const layers: readonly (readonly string[])[] = [
   ["node/api/abci", "node/api/explorer", "node/api/comet", "node/api/cosmos", "node/api/etcd"],
   ["node/api/ethereum", "node/api/postgres", "node/bootstrap"],
   ["node/runtime"],
+  ["sdk/platform"],
   ["sdk/client", "sdk/keys", "sdk/text", "sdk/words"],
   ["sdk/changes", "sdk/context"],
-  ["sdk/files", "sdk/tx", "sdk/verify"],
-  ["sdk/data", "sdk/shield", "sdk/rollup"],
+  ["sdk/files", "sdk/verify"],
+  ["sdk/tx"],
+  ["sdk/data", "sdk/signers", "sdk/shield", "sdk/rollup"],
   ["sdk/across", "sdk/actors", "sdk/commitments"],
   ["sdk/library"],
   ["wallet-cli/keystore", "wallet-cli/render"],

@@ -10,19 +10,14 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("../", import.meta.url));
 const inputs = [
   "package-lock.json",
+  "*/package.json",
   "explorer/build.js",
   "explorer/page/**/*.*",
-  "{chain,circuits,explorer,governance,sdk}/src/**/*.ts",
+  "{chain,circuits,contracts,explorer,governance,sdk}/src/**/*.ts",
 ];
 const buildsKept = 4;
-/** What the chain's code uses that a browser lacks, or that the page's CSP forbids. */
-const replacements = new Map([
-  ["node:buffer", "explorer/page/browser/buffer.ts"],
-  ["node:crypto", "explorer/page/browser/crypto.ts"],
-  ["./compile.ts", "chain/src/codec/wire/interpret.ts"],
-]);
 /** Reached through the modules' index files, but never used by the page. */
-const unused = /^(?:node:(?!buffer$|crypto$)|ethers$)/;
+const unused = /^(?:node:|ethers$)/;
 
 const [, , wanted] = process.argv;
 const folder = wanted === undefined ? await cached() : await build(resolve(wanted));
@@ -84,11 +79,6 @@ async function build(outDir) {
 function forBrowsers() {
   return {
     name: "for-browsers",
-    enforce: "pre",
-    resolveId: {
-      filter: { id: /^(?:node:buffer|node:crypto|\.\/compile\.ts)$/ },
-      handler: (id) => join(root, replacements.get(id) ?? ""),
-    },
     generateBundle(_, bundle) {
       const chunks = Object.values(bundle).filter((file) => file.type === "chunk");
       const imports = chunks.flatMap((chunk) => [...chunk.imports, ...chunk.dynamicImports]);

@@ -17,7 +17,7 @@ interface RecoverableDigest extends Omit<SignedDigest, "publicKey"> {
 
 /** Signature operations, with identical results in every backend. */
 export interface Crypto extends Sealer {
-  readonly name: "native" | "portable";
+  readonly name: "native" | "portable" | "javascript";
   /** Verifies by the rules of ZIP-215. Returns false for wrong lengths too. */
   verifyEd25519(signed: SignedMessage): boolean;
   /** The secret key is the 32-byte seed. */

@@ -2,11 +2,10 @@
  * Hashing to a Latin-1 string and copying it into a reused buffer is three times faster than
  * allocating a Buffer per hash.
  */
-import { Buffer } from "node:buffer";
-import { hash } from "node:crypto";
 import { ripemd160 as nobleRipemd160 } from "@noble/hashes/legacy.js";
 import { keccak_256 } from "@noble/hashes/sha3.js";
 import { assert } from "#base";
+import { Buffer, hash } from "#platform";
 
 const scratch = Buffer.alloc(64);
 const digest = new Uint8Array(scratch.buffer, scratch.byteOffset, 32);

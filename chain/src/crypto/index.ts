@@ -8,10 +8,10 @@ export { Bech32Error, bech32FromBytes, bytesFromBech32, type Bech32ErrorCode } f
 export { blsPublicKeyBytes, blsSignatureBytes, type BlsKey, type BlsVerifier } from "./bls.ts";
 export { nativeBls } from "./native-bls.ts";
 export type { SignedMessage } from "./zip215.ts";
-export type { Crypto, SignedDigest } from "./crypto.ts";
+export { createCrypto, type Crypto, type Secp256k1Library, type SignedDigest } from "./crypto.ts";
 export { CryptoError, type CryptoErrorCode } from "./crypto-error.ts";
 export { genesisSigner } from "./genesis-signer.ts";
 export { DigestArea, keccak256, ripemd160, sha256, sha256Text, sha512 } from "./hash.ts";
 export { createNativeCipher, createNativeCrypto, type Cipher } from "./native.ts";
-export { sealBytes, type Sealer } from "./sealer.ts";
+export { sealBytes, type BoxLibrary, type Sealer } from "./sealer.ts";
 export { createPortableCrypto, type PortableSecp256k1, type PortableSodium } from "./portable.ts";

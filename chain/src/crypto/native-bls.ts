@@ -1,6 +1,6 @@
-import { createRequire } from "node:module";
 import type * as Blst from "@chainsafe/blst";
 import { AssertionFailure } from "#base";
+import { requireNative } from "#platform";
 import { blsPublicKeyBytes, blsSignatureBytes, type Bls } from "./bls.ts";
 
 let loaded: typeof Blst | undefined;
@@ -43,7 +43,7 @@ function isInvalidPoint(error: unknown): boolean {
 
 function blst(): typeof Blst {
   if (loaded !== undefined) return loaded;
-  const require: (name: string) => typeof Blst = createRequire(import.meta.url);
+  const require: (name: string) => typeof Blst = requireNative;
   try {
     loaded = require("@chainsafe/blst");
     return loaded;

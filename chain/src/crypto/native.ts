@@ -1,4 +1,4 @@
-import { createRequire } from "node:module";
+import { requireNative } from "#platform";
 import { createCrypto, type Crypto, type Ed25519Library, type Secp256k1Library } from "./crypto.ts";
 import { CryptoError } from "./crypto-error.ts";
 import { KnownPoints } from "./known-points.ts";
@@ -43,7 +43,7 @@ interface NativeSecp256k1 {
 
 type Loader = (name: string) => unknown;
 
-const require: Loader = createRequire(import.meta.url);
+const require: Loader = requireNative;
 
 /**
  * Loads native libsodium and libsecp256k1. It imports `secp256k1/bindings` directly, because the

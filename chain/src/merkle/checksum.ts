@@ -1,4 +1,4 @@
-import { crc32 } from "node:zlib";
+import { crc32 } from "#platform";
 
 /** Below this length, calling zlib costs more than computing the CRC here. */
 const callBytesMin = 200;

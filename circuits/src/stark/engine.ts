@@ -1,6 +1,6 @@
 /** An instance of stark.wasm, and the buffer through which it is called. */
-import { readFileSync } from "node:fs";
 import { AssertionFailure } from "@pyralog/chain/base";
+import { starkProgram } from "./program.ts";
 
 interface Exports {
   readonly memory: { readonly buffer: ArrayBuffer };
@@ -36,8 +36,7 @@ export class Engine {
   /** @throws AssertionFailure, so that a node stops rather than disagree with the others */
   constructor() {
     try {
-      const file = new URL("../../stark/stark.wasm", import.meta.url);
-      compiled ??= new WebAssembly.Module(readFileSync(file));
+      compiled ??= new WebAssembly.Module(starkProgram());
       this.exports = new WebAssembly.Instance(compiled).exports;
       this.exports.reserve(heapBytes);
     } catch (error) {

@@ -5,6 +5,7 @@
  */
 export { digestFrom, hashLeaf, hashNode, isDigest, limbsOf, rootOfPath } from "./digest.ts";
 export { starkDepth, starkKeyId, starkProofBytesMax, updatesMax } from "./limits.ts";
+export { loadStark } from "./program.ts";
 export {
   buildTrace,
   provenBitsOf,

@@ -1,8 +1,8 @@
 /** Reports a cross-cluster transaction's votes as they arrive, and then its outcome. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { acrossWires } from "@pyralog/chain/modules";
 import { ClientError, fetchAcross, type Rpc } from "#client";
 import { CommandError, type CallContext } from "#context";
+import { sleep } from "#platform";
 
 export type Transaction = acrossWires.TransactionMessage;
 

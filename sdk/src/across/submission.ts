@@ -1,5 +1,4 @@
 /** Builds a cross-cluster transaction's message, with each part encrypted to its cluster. */
-import { randomBytes } from "node:crypto";
 import { defined } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
@@ -8,6 +7,7 @@ import { createAddress } from "@pyralog/chain/types";
 import type { membershipWires } from "@pyralog/governance/membership";
 import { fetchClusters, type Chain, type Coin } from "#client";
 import { usage, type CallContext } from "#context";
+import { randomBytes } from "#platform";
 import { findOperator } from "#tx";
 
 interface PartAsked {
@@ -72,7 +72,7 @@ function seal(
     {
       crypto,
       publicKey: cluster.encryptionKey,
-      entropy: new Uint8Array(randomBytes(32)),
+      entropy: randomBytes(32),
       chainId: chain.chainId,
       sender: createAddress(sender),
       cluster: createAddress(bytesFromBech32(cluster.operator).bytes),

@@ -27,6 +27,7 @@ export {
   tryProposal,
   type Tried,
 } from "./queries/fetch-gov.ts";
+export { fetchGasPrice } from "./queries/fetch-gas-price.ts";
 export { fetchPeerCount } from "./queries/fetch-peer-count.ts";
 export { fetchRound, type Round } from "./queries/fetch-round.ts";
 export { fetchPool, fetchTransfers } from "./queries/fetch-shielded.ts";
@@ -45,7 +46,15 @@ export { fetchUpgradeStatus, queryApp } from "./query-app.ts";
 export { createRpc, type Rpc } from "./rpc.ts";
 export { searchTransfers, transferPageSize } from "./search-transfers.ts";
 export { signEthereum } from "./sign-ethereum.ts";
-export { sendMessage, signTx, txHashOf, type Signer, type TxDraft } from "./sign-tx.ts";
+export {
+  authInfoBytesOf,
+  bodyBytesOf,
+  sendMessage,
+  signTx,
+  txHashOf,
+  type Signer,
+  type TxDraft,
+} from "./sign-tx.ts";
 export { simulateTx } from "./simulate-tx.ts";
 export { waitForSigned } from "./wait-for-signed.ts";
 export { waitForTx } from "./wait-for-tx.ts";

@@ -21,6 +21,8 @@ export interface TxDraft {
   readonly sequence: bigint;
   /** Compressed, 33 bytes. */
   readonly publicKey: Uint8Array;
+  /** The key's type URL; by default that of a key with an Ethereum address. */
+  readonly keyType?: string | undefined;
 }
 
 export interface Signer {
@@ -72,7 +74,7 @@ export function sendMessage(send: {
   return { typeUrl: "/cosmos.bank.v1beta1.MsgSend", value };
 }
 
-function bodyBytesOf(draft: TxDraft): Uint8Array {
+export function bodyBytesOf(draft: TxDraft): Uint8Array {
   return txBodyWire.encode({
     ...txBodyWire.empty(),
     messages: draft.messages,
@@ -80,8 +82,11 @@ function bodyBytesOf(draft: TxDraft): Uint8Array {
   });
 }
 
-function authInfoBytesOf(draft: TxDraft, mode: number): Uint8Array {
-  const publicKey = { typeUrl: keyType, value: keyWire.encode({ key: draft.publicKey }) };
+export function authInfoBytesOf(draft: TxDraft, mode: number): Uint8Array {
+  const publicKey = {
+    typeUrl: draft.keyType ?? keyType,
+    value: keyWire.encode({ key: draft.publicKey }),
+  };
   return authInfoWire.encode({
     signerInfos: [
       {

@@ -1,6 +1,6 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { sleep } from "#platform";
 import { ClientError } from "./client-error.ts";
-import { findTx, type FoundTx } from "./find-tx.ts";
+import { findTx, searchTxs, type FoundTx } from "./find-tx.ts";
 import type { Rpc } from "./rpc.ts";
 
 const pollMs = 200;
@@ -13,6 +13,7 @@ const pollMs = 200;
 export async function waitForTx(
   rpc: Rpc,
   options: {
+    /** With 0x, it may also be the hash that Ethereum's wallets show. */
     readonly hash: string;
     readonly timeoutMs: number;
     /** The node has answered this client already. */
@@ -23,7 +24,7 @@ export async function waitForTx(
   let { hasAnswered } = options;
   for (;;) {
     try {
-      const found = await findTx(rpc, options.hash);
+      const found = await findByEither(rpc, options.hash);
       if (found !== undefined) return found;
       hasAnswered = true;
     } catch (error) {
@@ -32,4 +33,10 @@ export async function waitForTx(
     if (performance.now() > end) return undefined;
     await sleep(pollMs);
   }
+}
+
+async function findByEither(rpc: Rpc, hash: string): Promise<FoundTx | undefined> {
+  if (!hash.startsWith("0x")) return findTx(rpc, hash);
+  const search = { query: `ethereum_tx.hash='${hash}'`, page: 1, size: 1 };
+  return (await findTx(rpc, hash.slice(2))) ?? (await searchTxs(rpc, search)).txs[0];
 }

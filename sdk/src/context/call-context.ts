@@ -70,16 +70,20 @@ export function contextOf(
     readonly provingKey?: string | undefined;
     readonly prover?: Prover | undefined;
     readonly flags?: CallOptions;
+    /** With its unit, such as `1000000000apyr`. */
+    readonly gasPrice?: string;
+    /** Receives lines of progress. */
+    readonly say?: ((text: string) => void) | undefined;
   } = {},
 ): CallContext {
-  const { memo = "", provingKey, flags, cacheDirectory = "", prover } = options;
+  const { memo = "", provingKey, flags, cacheDirectory = "", prover, gasPrice, say } = options;
   let chain: Promise<Chain> | undefined;
   return {
     rpc,
     options: { ...flags, memo, provingKey },
-    settings: {},
+    settings: gasPrice === undefined ? {} : { "gas-price": gasPrice },
     cacheDirectory,
-    output: { say: () => undefined, answer: () => undefined },
+    output: { say: (text) => say?.(text), answer: () => undefined },
     prompter: {
       confirm: () => Promise.resolve(),
       secret: () => Promise.reject(new Error("there is nobody to ask")),

@@ -2,7 +2,6 @@
  * Rejects secrets typed where others could see them: a memo is public for ever, an argument stays
  * in the shell's history, and an error would echo it. Runs before anything is signed or printed.
  */
-import { existsSync } from "node:fs";
 import { bytesFromHex } from "@pyralog/chain/base";
 import {
   accountFromSecretKey,
@@ -11,6 +10,7 @@ import {
   KeystoreError,
   loadCrypto,
 } from "#keys";
+import { isFile } from "#platform";
 import type { CallContext } from "./call-context.ts";
 import { CommandError } from "./command-error.ts";
 
@@ -52,7 +52,7 @@ export function secretTyped(what: string, place: Place): CommandError {
  */
 function isKeyLike(text: string, place: Place): boolean {
   if (place === "hash" || !/^(?:0x)?[0-9a-f]{64}$/i.test(text.trim())) return false;
-  return place === "memo" ? /[a-f]/.test(text) : !existsSync(text);
+  return place === "memo" ? /[a-f]/.test(text) : !isFile(text);
 }
 
 async function isOwnKey({ keystore }: CallContext, digits: string): Promise<boolean> {

@@ -62,7 +62,7 @@ export async function sendAcross(
     const to = await partyOf(context, { address, prefix: chain.prefix });
     await refuseLostRecipient(context, { to, chain });
   }
-  const sender = context.spelled(Account.keyOf(from).address, chain.prefix).address;
+  const sender = context.spelled(Account.bytesOf(from), chain.prefix).address;
   const submission = await submissionOf(context, { ...request, sender });
   const spent = [
     ...payments.map(({ amount }) => ({ denom: pyr.base, amount })),

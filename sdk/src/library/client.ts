@@ -1,7 +1,6 @@
 /** `pyralog-network/client`: public and private payments, and cross-cluster transactions. */
 import { ChainError } from "@pyralog/chain/base";
 import { createRpc } from "#client";
-import { provedReads } from "#verify";
 import type { Account } from "#tx";
 import { createClient } from "./create-client.ts";
 import type { Client, ConnectOptions } from "./types.ts";
@@ -26,6 +25,7 @@ export async function connect(url: string, options: ConnectOptions = {}): Promis
   }
   const rpc = createRpc(url);
   if (options.verify === undefined) return createClient(rpc);
+  const { provedReads } = await import("#verify");
   const atHead = await provedReads(rpc, options.verify);
   const client = await createClient(await atHead());
   const balance: Client["balance"] = async (address) =>

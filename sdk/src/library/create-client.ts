@@ -48,9 +48,10 @@ async function pay(rpc: Rpc, { from, to, amount, memo }: Payment): Promise<Recei
   await refuseLostRecipient(context, { to: party, chain });
   const spent = [{ denom: pyr.base, amount }];
   const message = sendMessage({
-    from: context.spelled(Account.keyOf(from).address, chain.prefix).address,
+    from: context.spelled(Account.bytesOf(from), chain.prefix).address,
     to: context.spelled(party.address, chain.prefix).address,
     amount: spent,
   });
-  return receiptOf(await transact(context, { from, messages: [message], spent }));
+  const ethereum = { to: party.address, value: amount, data: new Uint8Array(0) };
+  return receiptOf(await transact(context, { from, messages: [message], spent, ethereum }));
 }

@@ -1,10 +1,20 @@
-/** `pyralog-network/keys`: accounts from a mnemonic or key file, derived as in the wallet. */
+/** `pyralog-network/keys`: accounts from a mnemonic, a key file or a wallet extension. */
 import { ChainError } from "@pyralog/chain/base";
-import { decryptKey, readTextFile } from "#files";
 import * as keystore from "#keys";
 import { Account } from "#tx";
 
 export type { Account };
+export {
+  accountFromEthereum,
+  accountFromKeplr,
+  accountFromSigner,
+  addToEthereum,
+  addToKeplr,
+  type EthereumProvider,
+  type Keplr,
+  type OfflineSigner,
+} from "#signers";
+export { accountFromKeyFile } from "./key-file.ts";
 
 const indexMax = 2 ** 31 - 1;
 
@@ -30,10 +40,10 @@ export async function accountFromPhrase(phrase: string, index = 0): Promise<Acco
 }
 
 /**
- * From a file in Web3 Secret Storage v3, as this wallet and Ethereum's write them.
- * @throws Error with the code `PASSWORD_WRONG` or `KEY_FILE_INVALID`
+ * @param secretKey 64 hexadecimal digits, with or without 0x
+ * @throws Error with the code `SECRET_KEY_INVALID`
  */
-export async function accountFromKeyFile(path: string, password: string): Promise<Account> {
-  const { secretKey } = await decryptKey(readTextFile(path), password);
-  return new Account(keystore.accountFromSecretKey(secretKey, await keystore.loadCrypto()));
+export async function accountFromSecretKey(secretKey: string): Promise<Account> {
+  const bytes = keystore.secretKeyFromHex(secretKey);
+  return new Account(keystore.accountFromSecretKey(bytes, await keystore.loadCrypto()));
 }

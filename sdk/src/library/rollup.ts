@@ -1,9 +1,8 @@
 /** The rollup for programs, by the steps of `pyralog rollup`. */
-import { homedir } from "node:os";
-import { join, resolve } from "node:path";
 import { ChainError, hexFromBytes } from "@pyralog/chain/base";
 import type { Action } from "@pyralog/circuits/accounts";
 import type { Rpc } from "#client";
+import { cacheDirectoryOf } from "#platform";
 import { Account, hashFromText, publicKeyOf } from "#tx";
 import { contextOf, partyOf, refuseSecrets, type CallContext } from "#context";
 import * as steps from "#rollup";
@@ -105,7 +104,7 @@ function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boo
   const { rpc, id, sequencer, fee, timeoutSeconds } = options;
   if (fee !== undefined) assertAmount(fee);
   return contextOf(rpc, {
-    cacheDirectory: resolve(options.cacheDirectory ?? join(homedir(), ".cache", "pyralog")),
+    cacheDirectory: cacheDirectoryOf(options.cacheDirectory),
     flags: {
       wait: wait ? "block" : "pool",
       ...(id !== undefined && { rollup: String(id) }),

@@ -1,7 +1,4 @@
 /** Private payments for programs, by the steps of `pyralog shield`. */
-import { homedir } from "node:os";
-import { join, resolve } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { ChainError, defined } from "@pyralog/chain/base";
 import {
   addressFromText,
@@ -10,6 +7,7 @@ import {
   textFromAddress,
 } from "@pyralog/circuits/notes";
 import type { FoundTx, Rpc } from "#client";
+import { cacheDirectoryOf, sleep } from "#platform";
 import { Account, assertHolds, publicKeyOf, receiptOf, refuseLostRecipient, transact } from "#tx";
 import {
   CommandError,
@@ -45,7 +43,7 @@ export async function openShielded(
   },
 ): Promise<ShieldedAccount> {
   const { rpc, prover, provingKey } = options;
-  const cacheDirectory = resolve(options.cacheDirectory ?? join(homedir(), ".cache", "pyralog"));
+  const cacheDirectory = cacheDirectoryOf(options.cacheDirectory);
   const chain = await contextOf(rpc).chain();
   const [keys, cipher] = [keysFromSecret(Account.keyOf(account).secretKey), await loadNoteCipher()];
   const person = { chain, name: account.address, keys, cipher, reader: { key: keys, cipher } };

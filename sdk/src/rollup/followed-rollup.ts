@@ -1,5 +1,4 @@
 /** A rollup's state, read from chain data without asking a sequencer. */
-import { join } from "node:path";
 import {
   bytesFromText,
   ChainError,
@@ -8,7 +7,7 @@ import {
   hexFromBytes,
 } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
-import { domainOf, systemOf } from "@pyralog/circuits/accounts";
+import { domainOf, systemOf, type ProofSystem } from "@pyralog/circuits/accounts";
 import {
   queryRollup,
   RollupReader,
@@ -18,6 +17,7 @@ import {
   type RollupView,
 } from "@pyralog/circuits/rollup-reader";
 import type { Account, Params } from "@pyralog/circuits/rollup-wires";
+import { loadStark } from "@pyralog/circuits/stark";
 import { ClientError, queryApp } from "#client";
 import { CommandError, usage, type CallContext } from "#context";
 import { loadTree, saveTree } from "./tree-file.ts";
@@ -52,9 +52,17 @@ export class FollowedRollup {
     const { chainId } = await context.chain();
     const rollupId = opening.id ?? (await chosenId(context));
     const name = hexFromBytes(sha256(bytesFromText(chainId)).subarray(0, 8));
-    const path = join(context.cacheDirectory, "rollup", `${name}-${rollupId}.tree`);
+    const path = `${context.cacheDirectory}/rollup/${name}-${rollupId}.tree`;
+    const { rollup } = await queryRollup(queryOf(context), {
+      name: "Rollup",
+      request: { rollupId },
+    });
+    const system = rollup && systemOf(rollup);
+    if (system === "stark") await loadStark();
     const start =
-      opening.isFromStart === true ? undefined : await cached(context, { path, rollupId });
+      opening.isFromStart === true || system === undefined
+        ? undefined
+        : await cached(context, { path, rollupId, system });
     const reader = new RollupReader(queryOf(context), { rollupId, ...(start && { start }) });
     const view = await reader.read((batch) => {
       const count = batch.number + 1n;
@@ -63,7 +71,7 @@ export class FollowedRollup {
     });
     const domain = domainOf({ chainId, rollupId });
     const followed = new FollowedRollup({ context, domain, reader, path }, view);
-    if (view.rollup.batches > (start?.batches ?? 0n)) followed.#save();
+    if (view.rollup.batches > (start?.batches ?? 0n)) await followed.#save();
     return followed;
   }
 
@@ -134,11 +142,11 @@ export class FollowedRollup {
     throw new CommandError({ code: "ROLLUP_FROZEN", message });
   }
 
-  #save(): void {
+  async #save(): Promise<void> {
     const { context, path } = this.#parts;
     const { rollup, tree } = this.#view;
     try {
-      saveTree(path, { root: rollup.root, batches: rollup.batches, tree });
+      await saveTree(path, { root: rollup.root, batches: rollup.batches, tree });
     } catch (error) {
       // A full or read-only disk must not prevent an exit.
       context.output.say(`warning: the rollup's accounts are not cached: ${String(error)}`);
@@ -175,10 +183,10 @@ export async function chosenId(context: CallContext): Promise<bigint> {
 /** Local networks reuse chain ids, so the file may be of another chain. */
 async function cached(
   context: CallContext,
-  { path, rollupId }: { readonly path: string; readonly rollupId: bigint },
+  of: { readonly path: string; readonly rollupId: bigint; readonly system: ProofSystem },
 ): Promise<Checkpoint | undefined> {
-  const { rollup } = await queryRollup(queryOf(context), { name: "Rollup", request: { rollupId } });
-  const saved = rollup && loadTree(path, systemOf(rollup));
+  const { path, rollupId, system } = of;
+  const saved = await loadTree(path, system);
   if (saved === undefined) return undefined;
   const request = { rollupId, from: saved.batches - 1n, limit: 1 };
   const [last] = (await queryRollup(queryOf(context), { name: "Batches", request })).batches;

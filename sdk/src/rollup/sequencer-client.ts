@@ -1,5 +1,4 @@
 /** A sequencer's JSON-RPC methods. What they answer is a claim: only the chain makes it final. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { base64FromBytes, hexFromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { encodeSigned, type SignedIntent } from "@pyralog/circuits/accounts";
 import {
@@ -11,6 +10,7 @@ import {
   textOrEmptyAt,
   type Rpc,
 } from "#client";
+import { sleep } from "#platform";
 import { plain } from "#text";
 import { CommandError, usage, type CallContext } from "#context";
 

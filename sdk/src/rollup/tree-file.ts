@@ -2,13 +2,11 @@
  * A cache of a rollup's accounts, so that a command replays only the batches since the last one.
  * It holds public data, and is ignored unless it is whole and the chain has the same root.
  */
-import { randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname } from "node:path";
 import { bigEndian, concatBytes, equalBytes, fromBigEndian } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
 import { AccountTree, type Account, type ProofSystem } from "@pyralog/circuits/accounts";
 import type { Checkpoint } from "@pyralog/circuits/rollup-reader";
+import { readCached, writeCached } from "#platform";
 
 export interface SavedTree extends Checkpoint {
   /** As the chain states it after the last batch. */
@@ -20,9 +18,9 @@ const [checksumEnd, rootEnd, headerEnd] = [32, 64, 72];
 /** Owner, key hash, balance, nonce, data root. */
 const accountBytes = 20 + 32 + 16 + 8 + 32;
 
-export function loadTree(path: string, system: ProofSystem): SavedTree | undefined {
-  if (!existsSync(path)) return undefined;
-  const bytes = new Uint8Array(readFileSync(path));
+export async function loadTree(path: string, system: ProofSystem): Promise<SavedTree | undefined> {
+  const bytes = await readCached(path);
+  if (bytes === undefined) return undefined;
   const checksum = sha256(bytes.subarray(checksumEnd));
   if (!equalBytes(checksum, bytes.subarray(0, checksumEnd))) return undefined;
   let tree = AccountTree.empty(system);
@@ -33,14 +31,11 @@ export function loadTree(path: string, system: ProofSystem): SavedTree | undefin
   return { root: bytes.slice(checksumEnd, rootEnd), batches, tree };
 }
 
-export function saveTree(path: string, { root, batches, tree }: SavedTree): void {
+export function saveTree(path: string, { root, batches, tree }: SavedTree): Promise<void> {
   const accounts = Array.from({ length: tree.count }, (_, index) => tree.at(index));
   const encoded = accounts.filter((account) => account !== undefined).map(encodeAccount);
   const body = concatBytes([root, bigEndian(batches, 8), ...encoded]);
-  mkdirSync(dirname(path), { recursive: true });
-  const unfinished = `${path}.${randomUUID()}`;
-  writeFileSync(unfinished, concatBytes([sha256(body), body]));
-  renameSync(unfinished, path);
+  return writeCached(path, concatBytes([sha256(body), body]));
 }
 
 function encodeAccount({ owner, keyHash, balance, nonce, dataRoot }: Account): Uint8Array {

@@ -1,6 +1,6 @@
 /** Polls until an operation is final, and prints each change. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { ChainError } from "@pyralog/chain/base";
+import { sleep } from "#platform";
 import { plain } from "#text";
 import { CommandError, timeoutMsFrom, type CallContext } from "#context";
 import { unlessMissing, type SequencerClient, type SequencerStatus } from "./sequencer-client.ts";

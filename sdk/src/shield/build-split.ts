@@ -1,5 +1,4 @@
 /** Builds the join-split statement to prove from the chosen notes, including its randomness. */
-import { randomBytes, randomInt } from "node:crypto";
 import { defined, fromBigEndian } from "@pyralog/chain/base";
 import {
   assetOfCoin,
@@ -15,6 +14,7 @@ import {
   type ShieldedKeys,
   type SpentNote,
 } from "@pyralog/circuits/notes";
+import { randomBytes } from "#platform";
 import type { KnownNote, Scan } from "./scan.ts";
 
 export interface Made {
@@ -45,7 +45,10 @@ export function buildSplit(
   const first = sealed(transfer.made[0], { keys, cipher });
   const second = sealed(transfer.made[1], { keys, cipher });
   // Shuffle the outputs, so that their order does not reveal which is the payment.
-  const made = randomInt(2) === 0 ? ([first, second] as const) : ([second, first] as const);
+  const made =
+    fromBigEndian(randomBytes(1)) % 2n === 0n
+      ? ([first, second] as const)
+      : ([second, first] as const);
   const outputs = made.map(({ output }) => output);
   const paths = pathsOf(scan.paths);
   const inputAt = (index: number): SpentNote => {
@@ -80,7 +83,7 @@ function sealed(
   { keys, cipher }: { readonly keys: ShieldedKeys; readonly cipher: NoteCipher },
 ): { readonly note: JoinSplit["outputs"][0]; readonly output: Output } {
   const blinding = randomElement();
-  const ephemeralSecret = new Uint8Array(randomBytes(32));
+  const ephemeralSecret = randomBytes(32);
   const note = { asset: assetOfCoin, amount, blinding, memo, to, ephemeralSecret };
   const output = sealOutput(note, { outgoingKey: keys.outgoingKey, cipher });
   return { note: { amount, owner: to.owner, blinding }, output };
@@ -94,5 +97,5 @@ function emptyInput(): SpentNote {
 
 /** 31 random bytes are always below the field order. */
 function randomElement(): bigint {
-  return fromBigEndian(new Uint8Array(randomBytes(31)));
+  return fromBigEndian(randomBytes(31));
 }

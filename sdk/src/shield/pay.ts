@@ -1,8 +1,8 @@
 /** Pays out of the shielded pool, selecting and merging notes automatically. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { defined } from "@pyralog/chain/base";
 import { addressOf } from "@pyralog/circuits/notes";
 import { CommandError, usage, type CallContext } from "#context";
+import { sleep } from "#platform";
 import { bothFromAmount } from "#text";
 import { feeOf, notFinal, priceOf } from "#tx";
 import type { Made } from "./build-split.ts";

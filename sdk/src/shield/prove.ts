@@ -1,4 +1,3 @@
-import { join } from "node:path";
 import type { JoinSplit, shieldedWires } from "@pyralog/circuits/notes";
 import type { KeyReference } from "@pyralog/circuits/prover";
 import { CommandError, sayingStages, type CallContext } from "#context";
@@ -9,7 +8,7 @@ export async function proveSplit(
   { split, pool }: { readonly split: JoinSplit; readonly pool: shieldedWires.Pool },
 ): Promise<Uint8Array> {
   const { verificationKey } = pool;
-  const folder = join(context.cacheDirectory, "proving-keys");
+  const folder = `${context.cacheDirectory}/proving-keys`;
   const key = await keyOf(context, pool);
   const prover = context.prover ?? (await import("@pyralog/circuits/prover"));
   try {

@@ -2,11 +2,9 @@
  * Saves a scan, so that the next one resumes from it. It reveals payments, so it is encrypted with
  * a key derived from the viewing key. If the file is lost, the pool is scanned again.
  */
-import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { bytesFromText, concatBytes, hexFromBytes, textFromBytes } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
+import { randomBytes, readCached, writeCached } from "#platform";
 import { emptyScan, scanFromText, textFromScan, type Reader, type Scan } from "./scan.ts";
 
 /** A file of any other version is ignored. */
@@ -20,26 +18,23 @@ export class ScanFile {
   constructor(place: { readonly home: string; readonly chainId: string; readonly reader: Reader }) {
     const { key } = place.reader;
     const name = sha256(bytesFromText(`${place.chainId} ${key.owner}`)).subarray(0, 16);
-    this.#path = join(place.home, "shield", `${hexFromBytes(name)}.scan`);
+    this.#path = `${place.home}/shield/${hexFromBytes(name)}.scan`;
     this.#reader = place.reader;
   }
 
   /** Returns an empty scan if the file is missing or this key cannot decrypt it. */
-  load(): Scan {
-    if (!existsSync(this.#path)) return emptyScan;
-    const bytes = new Uint8Array(readFileSync(this.#path));
+  async load(): Promise<Scan> {
+    const bytes = await readCached(this.#path);
+    if (bytes === undefined) return emptyScan;
     const key = this.#keyFor(bytes.subarray(0, saltBytes));
     const text = this.#reader.cipher.open(key, bytes.subarray(saltBytes));
     return text === undefined ? emptyScan : scanFromText(textFromBytes(text));
   }
 
-  save(scan: Scan): void {
-    const salt = new Uint8Array(randomBytes(saltBytes));
+  save(scan: Scan): Promise<void> {
+    const salt = randomBytes(saltBytes);
     const sealed = this.#reader.cipher.seal(this.#keyFor(salt), bytesFromText(textFromScan(scan)));
-    mkdirSync(dirname(this.#path), { recursive: true, mode: 0o700 });
-    const fresh = `${this.#path}.${process.pid}`;
-    writeFileSync(fresh, concatBytes([salt, sealed]), { mode: 0o600 });
-    renameSync(fresh, this.#path);
+    return writeCached(this.#path, concatBytes([salt, sealed]));
   }
 
   #keyFor(salt: Uint8Array): Uint8Array {

@@ -2,12 +2,12 @@
  * Sends each private transfer in its own transaction, signed by a throwaway key. The fee is paid
  * from the pool, and the proof binds the transfer to that key.
  */
-import { randomBytes } from "node:crypto";
 import { bytesFromField, publicInputsOf, shieldedWires } from "@pyralog/circuits/notes";
 import { defined } from "@pyralog/chain/base";
 import { broadcastTx, ClientError, signTx, txHashOf, waitForTx, type FoundTx } from "#client";
 import { accountFromSecretKey, loadCrypto } from "#keys";
 import { CommandError, type CallContext } from "#context";
+import { randomBytes } from "#platform";
 import { notFinal } from "#tx";
 import { buildSplit, type Made } from "./build-split.ts";
 import type { ShieldedPerson } from "./person.ts";
@@ -51,7 +51,7 @@ export async function sendPrivately(
   const { transfer, person, synced, isAwaited } = work;
   const { chain } = person;
   const crypto = await loadCrypto();
-  const once = accountFromSecretKey(new Uint8Array(randomBytes(32)), crypto);
+  const once = accountFromSecretKey(randomBytes(32), crypto);
   const { fee, denom, withdrawal } = transfer;
   const receiver = withdrawal?.to ?? new Uint8Array(0);
   const { split, outputs } = buildSplit(

@@ -23,7 +23,7 @@ export async function syncScan(context: CallContext, reader: Reader): Promise<Sy
   const { chainId } = await context.chain();
   const pool = await openPool(context);
   const file = new ScanFile({ home: context.cacheDirectory, chainId, reader });
-  const kept = file.load();
+  const kept = await file.load();
   const from = kept.transfers > pool.anchorTransfers ? emptyScan : kept;
   const work = { file, pool, reader };
   const scan = await readAll(context, { ...work, from });
@@ -93,10 +93,10 @@ async function readAll(
     }
     if (now - saved > saveEveryMs) {
       saved = now;
-      file.save(scan);
+      await file.save(scan);
     }
   }
-  if (scan !== from) file.save(scan);
+  if (scan !== from) await file.save(scan);
   return scan;
 }
 

@@ -27,7 +27,7 @@ export interface DraftedTx extends Priced {
 }
 
 export interface TxPlan {
-  readonly from: StoredKey;
+  readonly from: Pick<StoredKey, "name" | "address"> & Pick<TxDraft, "publicKey" | "keyType">;
   readonly chain: Chain;
   readonly messages: readonly Any[];
   /** What leaves the account besides the fee. */
@@ -62,6 +62,7 @@ export async function draftTx(context: CallContext, plan: TxPlan): Promise<Draft
     gasLimit: 0n,
     sequence: account.sequence,
     publicKey: from.publicKey,
+    keyType: from.keyType,
   };
   const price = priceOf(context, chain);
   const { gasLimit, gasSimulated } = await gasOf(context, { ...unpriced, fee: [leastOf(price)] });
@@ -73,7 +74,11 @@ export async function draftTx(context: CallContext, plan: TxPlan): Promise<Draft
 /** Checks the balance before any slow work. @throws CommandError `FUNDS_INSUFFICIENT` */
 export async function assertHolds(
   context: CallContext,
-  { from, chain, spent }: Omit<TxPlan, "messages">,
+  {
+    from,
+    chain,
+    spent,
+  }: Pick<TxPlan, "chain" | "spent"> & { readonly from: Pick<StoredKey, "name" | "address"> },
 ): Promise<void> {
   const { address } = context.spelled(from.address, chain.prefix);
   const balances = await fetchBalances(context.rpc, address);

@@ -16,10 +16,19 @@ export { notFinal } from "./not-final.ts";
 export { partyText, previewOf } from "./preview.ts";
 export { refuseLostRecipient } from "./refuse-recipient.ts";
 export { sendSigned, sendWithRetry, type Sign } from "./send-signed.ts";
-export { Account } from "./account.ts";
+export {
+  Account,
+  type EthereumCall,
+  type ExternalSigner,
+  type Prepared,
+  type Work,
+} from "./account.ts";
 export {
   assertAccount,
+  awaitEthereum,
+  awaitSent,
   findByHash,
+  prepare,
   publicKeyOf,
   receiptOf,
   transact,

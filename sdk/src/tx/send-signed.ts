@@ -3,8 +3,8 @@
  * concurrently: the loser re-signs with the next sequence. Hashes are unique, so each process waits
  * for its own transaction.
  */
-import { randomBytes } from "node:crypto";
 import { broadcastTx, ClientError, expectedSequence, signTx, txHashOf, type Signer } from "#client";
+import { randomBytes } from "#platform";
 import type { DraftedTx } from "./draft-tx.ts";
 import type { CallContext } from "#context";
 
@@ -42,7 +42,7 @@ export async function sendWithRetry(
 ): Promise<SentTx> {
   let { sequence } = work;
   for (let tries = 1; ; tries++) {
-    const tx = await work.sign({ sequence, entropy: new Uint8Array(randomBytes(32)) });
+    const tx = await work.sign({ sequence, entropy: randomBytes(32) });
     const hash = txHashOf(tx);
     try {
       await broadcastTx(rpc, { tx, mode: "sync" });

@@ -1,13 +1,12 @@
 /** Signs messages with a program's account, sends them, and waits for their block. */
 import { ChainError } from "@pyralog/chain/base";
-import type { Any } from "@pyralog/chain/codec";
-import { ClientError, waitForTx, type Coin, type FoundTx } from "#client";
+import { ClientError, waitForTx, type FoundTx } from "#client";
 import { draftTx } from "./draft-tx.ts";
 import { hashFromText } from "./hash-from-text.ts";
-import { sendSigned } from "./send-signed.ts";
+import { sendSigned, type SentTx } from "./send-signed.ts";
 import { refuseSecrets, type CallContext } from "#context";
 import { loadCrypto, type StoredKey } from "#keys";
-import { Account } from "./account.ts";
+import { Account, type Prepared, type Work } from "./account.ts";
 
 /** A transaction that is in a block. */
 export interface Receipt {
@@ -27,26 +26,43 @@ export function assertAccount(account: unknown): void {
 /** @throws ChainError `NOT_FINAL` if it may still take effect; after any other code it did not */
 export async function transact(
   context: CallContext,
-  work: {
-    readonly from: Account;
-    readonly messages: readonly Any[];
-    readonly spent: readonly Coin[];
-  },
+  work: Work & { readonly from: Account },
 ): Promise<FoundTx> {
-  const { from, messages, spent } = work;
+  return (await prepare(context, work)).send();
+}
+
+/** Simulates and prices the transaction, so that a person can see the fee before signing. */
+export async function prepare(
+  context: CallContext,
+  work: Work & { readonly from: Account },
+): Promise<Prepared> {
+  const key = Account.signerOf(work.from);
+  if ("prepare" in key) return key.prepare(context, work);
   const chain = await context.chain();
-  const plan = { from: publicKeyOf(from), chain, messages, spent };
+  const plan = { ...work, from: publicKeyOf(work.from), chain };
   const { draft, accountNumber } = await draftTx(context, plan);
-  const { secretKey } = Account.keyOf(from);
+  const { secretKey } = key;
   const signer = { secretKey, chainId: chain.chainId, accountNumber, crypto: await loadCrypto() };
-  const { hash, outcome } = await sendSigned(context, { draft, signer });
+  const send = async (): Promise<FoundTx> =>
+    awaitSent(context, await sendSigned(context, { draft, signer }));
+  return { fee: draft.fee, send };
+}
+
+export async function awaitSent(context: CallContext, { hash, outcome }: SentTx): Promise<FoundTx> {
   if (outcome instanceof ClientError) throw outcome;
   return find(context, { hash, hasAnswered: true });
 }
 
-export async function findByHash(context: CallContext, hash: string): Promise<FoundTx> {
-  await refuseSecrets(context, { texts: [hash], place: "hash" });
-  return find(context, { hash: hashFromText(hash), hasAnswered: false });
+/** Waits for a transaction by the hash that Ethereum's wallets show, which begins with 0x. */
+export function awaitEthereum(context: CallContext, hash: string): Promise<FoundTx> {
+  return find(context, { hash, hasAnswered: true });
+}
+
+export async function findByHash(context: CallContext, text: string): Promise<FoundTx> {
+  await refuseSecrets(context, { texts: [text], place: "hash" });
+  const digits = hashFromText(text);
+  const hash = /^0x/i.test(text) ? `0x${digits.toLowerCase()}` : digits;
+  return find(context, { hash, hasAnswered: false });
 }
 
 export function receiptOf({ hash, height }: FoundTx): Receipt {

@@ -1,6 +1,14 @@
 /** The modules' own query code, which the wallet runs on proved state in the node's place. */
+import { AssertionFailure } from "@pyralog/chain/base";
+import type { Any } from "@pyralog/chain/codec";
 import { nativeBls } from "@pyralog/chain/crypto";
-import { moduleAddress, type Module, type QueryMethod } from "@pyralog/chain/execution";
+import {
+  Addresses,
+  aminoJson,
+  moduleAddress,
+  type Module,
+  type QueryMethod,
+} from "@pyralog/chain/execution";
 import { accountKeeper, createAuthModule } from "@pyralog/chain/modules";
 import { createBankModule, createCoinKeeper, isSendEnabled } from "@pyralog/governance/bank";
 import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
@@ -20,6 +28,9 @@ const forRollup = {
   isContract: () => false,
   feeCollector: moduleAddress("fee_collector"),
 };
+
+/** Modules compare their version only with those at which they changed. */
+const newestVersion = Number.MAX_SAFE_INTEGER;
 
 type Create = (version: number) => Module | Promise<Module>;
 
@@ -50,4 +61,17 @@ export async function queryMethodOf(
 ): Promise<QueryMethod | undefined> {
   const created = await modules.get(module.name)?.(module.version);
   return created?.queries.find((query) => query.path === path);
+}
+
+/** The message in amino JSON, as its module writes it; undefined if it has no such form. */
+export async function aminoOf(message: Any, prefix: string): Promise<string | undefined> {
+  const { typeUrl, value } = message;
+  const created = await modules.get(moduleOf(typeUrl) ?? "")?.(newestVersion);
+  const type = created?.messages.find((each) => each.typeUrl === typeUrl);
+  const shown = type?.bind(value, new Addresses(prefix), bindNothing).amino(value);
+  return shown === undefined ? undefined : aminoJson(shown);
+}
+
+function bindNothing(): never {
+  throw new AssertionFailure("none of these modules nests a message");
 }

@@ -1,5 +1,4 @@
 /** Drives the light client over the wallet's RPC client. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { defined, ok, refused } from "@pyralog/chain/base";
 import {
   LightClient,
@@ -15,6 +14,7 @@ import { createTime } from "@pyralog/chain/types";
 import { ClientError, createRpc, fetchStatus, type Rpc } from "#client";
 import { loadCrypto } from "#keys";
 import { usage } from "#context";
+import { sleep } from "#platform";
 import { VerifyError } from "./verify-error.ts";
 
 export interface TrustOptions {

@@ -1,6 +1,6 @@
 /**
- * Does what `compile.ts` does without generating code, and more slowly. The explorer's build puts
- * it in that file's place, because the page's CSP forbids `new Function`.
+ * Does what `compile.ts` does without generating code, and more slowly. A bundler for browsers
+ * puts it in that file's place, because a page's CSP may forbid `new Function`.
  */
 import { emptyBytes } from "#base";
 import { codecError } from "./codec-error.ts";

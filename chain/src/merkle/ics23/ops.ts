@@ -2,10 +2,10 @@
  * Applies ICS-23 leaf and inner operations (cosmos/ics23, go/ops.go). Each function returns
  * undefined for an invalid or unsupported operation.
  */
-import { hash } from "node:crypto";
 import { concatBytes } from "#base";
 import { ripemd160, sha256, sha512 } from "#crypto";
 import { Writer } from "#codec";
+import { rareHash } from "#platform";
 import type { InnerOp, LeafOp } from "./messages.ts";
 import { hashOps, lengthOps } from "./spec.ts";
 
@@ -14,14 +14,10 @@ export function applyHash(op: number, preimage: Uint8Array): Uint8Array | undefi
   if (op === hashOps.sha512) return sha512(preimage);
   if (op === hashOps.ripemd160) return ripemd160(preimage);
   if (op === hashOps.bitcoin) return ripemd160(sha256(preimage));
-  if (op === hashOps.sha512Half) return named("sha512-256", preimage);
-  if (op === hashOps.blake2b) return named("blake2b512", preimage);
-  if (op === hashOps.blake2s) return named("blake2s256", preimage);
+  if (op === hashOps.sha512Half) return rareHash("sha512-256", preimage);
+  if (op === hashOps.blake2b) return rareHash("blake2b512", preimage);
+  if (op === hashOps.blake2s) return rareHash("blake2s256", preimage);
   return undefined;
-}
-
-function named(algorithm: string, preimage: Uint8Array): Uint8Array {
-  return new Uint8Array(hash(algorithm, preimage, "buffer"));
 }
 
 export function applyHashOrNone(op: number, preimage: Uint8Array): Uint8Array | undefined {

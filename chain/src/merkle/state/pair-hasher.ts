@@ -1,6 +1,6 @@
-import { createRequire } from "node:module";
 import { assert } from "#base";
 import { DigestArea } from "#crypto";
+import { requireNative } from "#platform";
 
 /** Pairs hashed by one call: 32 KiB in, 16 KiB out. */
 export const batchPairs = 512;
@@ -36,7 +36,7 @@ function nativeHasher(): HashInto | undefined {
 
 function attempt(): unknown {
   try {
-    return createRequire(import.meta.url)("@chainsafe/hashtree");
+    return requireNative("@chainsafe/hashtree");
   } catch (error) {
     // Any load failure is safe, because the fallback gives the same hashes.
     assert(error instanceof Error, "a module fails to load with an error");

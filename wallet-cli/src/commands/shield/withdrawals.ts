@@ -38,7 +38,7 @@ export async function explainOutflows(
     return publicSide === undefined ? outflow : { ...outflow, publicSide };
   });
   const { chainId } = await context.chain();
-  new ScanFile({ home: context.cacheDirectory, chainId, reader }).save({ ...scan, outflows });
+  await new ScanFile({ home: context.cacheDirectory, chainId, reader }).save({ ...scan, outflows });
   return outflows;
 }
 
