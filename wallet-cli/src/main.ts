@@ -24,6 +24,7 @@ import {
   defineTimelock,
   defineValidator,
   defineVdf,
+  givenIn,
   helpLayout,
   run,
   taskHeading,
@@ -189,11 +190,20 @@ function defineAccount(account: Command): void {
     .action(run(({ commands, context, args: [who] }) => commands.showBalance(context, who)));
   account
     .command("history [who]")
-    .description("list the newest transactions that an account signed or was paid by")
-    .option("--limit <count>", "how many to list", "20")
+    .description("list what an account signed, paid and received, the newest first")
+    .option("--limit <count>", "how many entries to list (default: 20, and all with --csv)")
+    .option("--before <place>", "continue an earlier listing")
+    .option("--all", "list the whole history")
+    .option("--csv", "write a row for each movement of coins, for a spreadsheet")
     .action(
       run(({ commands, context, args: [who], own }) =>
-        commands.showHistory(context, { who, limit: textOf(own["limit"]) }),
+        commands.showHistory(context, {
+          who,
+          limit: givenIn(own["limit"]),
+          before: givenIn(own["before"]),
+          all: own["all"] === true,
+          csv: own["csv"] === true,
+        }),
       ),
     );
 }

@@ -18,7 +18,7 @@ export interface FoundTx {
   readonly data: Uint8Array;
 }
 
-interface FoundEvent {
+export interface FoundEvent {
   readonly type: string;
   readonly attributes: readonly { readonly key: string; readonly value: string }[];
 }
@@ -65,7 +65,7 @@ function foundFrom(answer: unknown): FoundTx {
   };
 }
 
-function eventFrom(event: unknown): FoundEvent {
+export function eventFrom(event: unknown): FoundEvent {
   return {
     type: textAt(event, "type"),
     attributes: listAt(event, "attributes").map((attribute) => ({

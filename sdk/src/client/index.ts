@@ -1,9 +1,10 @@
 /** Requests to a node's chain RPC. Nothing here prints, prompts or reads a file. */
 export { allPages } from "./all-pages.ts";
+export { fetchBlockEvents, searchBlocks } from "./block-events.ts";
 export { broadcastTx } from "./broadcast-tx.ts";
 export { ClientError, type ClientErrorCode } from "./client-error.ts";
 export { expectedSequence } from "./expected-sequence.ts";
-export { findTx, searchTxs, type FoundTx } from "./find-tx.ts";
+export { findTx, searchTxs, type FoundEvent, type FoundTx } from "./find-tx.ts";
 export { bigintAt, numberAt, textAt, textOrEmptyAt } from "./json.ts";
 export { fetchAccount, type ChainAccount } from "./queries/fetch-account.ts";
 export { fetchAcross, fetchAnswerFee } from "./queries/fetch-across.ts";

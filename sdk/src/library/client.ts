@@ -6,6 +6,7 @@ import { createClient } from "./create-client.ts";
 import type { Client, ConnectOptions } from "./types.ts";
 
 export type { Account };
+export { explainError } from "#actions";
 export { acrossTypes } from "./across.ts";
 export { connectData, type DataClient, type DataOptions } from "./data.ts";
 export type { SqlOptions, SqlResult } from "./sql.ts";

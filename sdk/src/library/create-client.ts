@@ -1,7 +1,8 @@
 /** The library's client: as `pyralog tx send`, but without stored keys, settings or output. */
+import type { Action } from "#actions";
 import { fetchBalances, sendMessage, type Rpc } from "#client";
 import { Account, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
-import { contextOf, partyOf, type Prover } from "#context";
+import { contextOf, partyOf, type CallContext, type Prover } from "#context";
 import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import { assertAmount, pyr } from "#text";
 import type { Client, Payment, Receipt } from "./types.ts";
@@ -19,6 +20,17 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       return coins.find(({ denom }) => denom === pyr.base)?.amount ?? 0n;
     },
     pay: (payment) => pay(rpc, payment),
+    async maxPayment(payment) {
+      const [context, { maxAmount }] = [contextOf(rpc, payment), await import("#actions")];
+      const actionOf = (amount: bigint): Promise<Action> =>
+        payAction(context, { ...payment, amount });
+      return maxAmount(context, { from: payment.from, actionOf });
+    },
+    history: async (address, options) =>
+      (await import("#history")).fetchHistory(rpc, { ...options, address }),
+    historyCsv: async (address) => (await import("#history")).fetchHistoryCsv(rpc, address),
+    staking: async () => (await import("#staking")).openStaking(rpc),
+    governance: async () => (await import("#governance")).openGovernance(rpc),
     wait: async (hash) => receiptOf(await findByHash(contextOf(rpc), hash)),
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc), request),
@@ -39,10 +51,14 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
   };
 }
 
-async function pay(rpc: Rpc, { from, to, amount, memo }: Payment): Promise<Receipt> {
+async function pay(rpc: Rpc, payment: Payment): Promise<Receipt> {
+  const context = contextOf(rpc, payment);
+  return receiptOf(await transact(context, { ...payment, ...(await payAction(context, payment)) }));
+}
+
+async function payAction(context: CallContext, { from, to, amount }: Payment): Promise<Action> {
   assertAmount(amount);
   assertAccount(from);
-  const context = contextOf(rpc, { memo });
   const chain = await context.chain();
   const party = await partyOf(context, { address: to, prefix: chain.prefix });
   await refuseLostRecipient(context, { to: party, chain });
@@ -52,6 +68,6 @@ async function pay(rpc: Rpc, { from, to, amount, memo }: Payment): Promise<Recei
     to: context.spelled(party.address, chain.prefix).address,
     amount: spent,
   });
-  const ethereum = { to: party.address, value: amount, data: new Uint8Array(0) };
-  return receiptOf(await transact(context, { from, messages: [message], spent, ethereum }));
+  const ethereum = { to: party.address, data: new Uint8Array(0), value: amount };
+  return { messages: [message], spent, ethereum };
 }

@@ -1,8 +1,25 @@
+import type { Id, Sending } from "#actions";
+import type { Governance } from "#governance";
+import type { HistoryOptions, HistoryPage } from "#history";
+import type { Staking } from "#staking";
 import type { Account, Receipt } from "#tx";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
 import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
 
 export type { Receipt };
+export type { Id, Sending };
+export type {
+  Governance,
+  Proposal,
+  ProposalRequest,
+  Tally,
+  Vote,
+  VoteOption,
+  VoteWeights,
+  VotingRules,
+} from "#governance";
+export type { HistoryEntry, HistoryOptions, HistoryPage, Movement, MovementKind } from "#history";
+export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#staking";
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
@@ -21,14 +38,11 @@ export interface ConnectOptions {
   };
 }
 
-export interface Payment {
-  readonly from: Account;
+export interface Payment extends Sending {
   /** `pyr1…` or `0x…` */
   readonly to: string;
   /** In apyr, as `parseAmount("1.5pyr")` gives it. */
   readonly amount: bigint;
-  /** Public and permanent. */
-  readonly memo?: string;
 }
 
 /** An atomic transaction across several clusters. */
@@ -63,6 +77,14 @@ export interface Client {
   balance(address: string): Promise<bigint>;
   /** Signs, sends, and waits for the block. The fee follows from the node's gas estimate. */
   pay(payment: Payment): Promise<Receipt>;
+  /** The most that the account can pay, and still pay the fee. */
+  maxPayment(payment: Omit<Payment, "amount">): Promise<bigint>;
+  /** A page of what an account signed, paid and received, the newest first. */
+  history(address: string, options?: HistoryOptions): Promise<HistoryPage>;
+  /** The whole history, a row for each movement of coins, safe to open in a spreadsheet. */
+  historyCsv(address: string): Promise<string>;
+  staking(): Promise<Staking>;
+  governance(): Promise<Governance>;
   /** Waits until a block holds the transaction, for a minute at most. */
   wait(hash: string): Promise<Receipt>;
   /** Builds a cross-cluster message, encrypted to its clusters, for CosmJS to sign. */
@@ -114,7 +136,7 @@ export interface ShieldedAccount {
   /** Moves coins of the public account into the pool. The account and the amount are public. */
   deposit(amount: bigint): Promise<Receipt>;
   /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */
-  pay(payment: Omit<Payment, "from">): Promise<Receipt>;
+  pay(payment: Omit<Payment, "from" | "confirm">): Promise<Receipt>;
   /** Pays a public address from the pool. Everything but the payer is public. */
-  withdraw(payment: Omit<Payment, "from">): Promise<Receipt>;
+  withdraw(payment: Omit<Payment, "from" | "confirm">): Promise<Receipt>;
 }

@@ -14,6 +14,7 @@ export {
   type Amount,
   type Unit,
 } from "./amount.ts";
+export { asSpreadsheetText, csvCell, reinterpreted } from "./csv-cell.ts";
 export { paragraphs, plain, withoutControls } from "./plain.ts";
 export { RenderError, type RenderErrorCode } from "./render-error.ts";
 export type { Result } from "./result.ts";

@@ -33,4 +33,5 @@ export {
   receiptOf,
   transact,
   type Receipt,
+  type Sending,
 } from "./transact.ts";

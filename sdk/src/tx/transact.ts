@@ -14,6 +14,14 @@ export interface Receipt {
   readonly height: number;
 }
 
+export interface Sending {
+  readonly from: Account;
+  /** Public and permanent. */
+  readonly memo?: string;
+  /** Gets the highest fee before anything is signed. `false` ends the call: `REFUSED_BY_USER`. */
+  readonly confirm?: (preview: { readonly fee: bigint }) => boolean | Promise<boolean>;
+}
+
 const timeoutMs = 60_000;
 
 /** Callers in plain JavaScript may pass any type. */
@@ -24,11 +32,10 @@ export function assertAccount(account: unknown): void {
 }
 
 /** @throws ChainError `NOT_FINAL` if it may still take effect; after any other code it did not */
-export async function transact(
-  context: CallContext,
-  work: Work & { readonly from: Account },
-): Promise<FoundTx> {
-  return (await prepare(context, work)).send();
+export async function transact(context: CallContext, work: Work & Sending): Promise<FoundTx> {
+  const { fee, send } = await prepare(context, work);
+  if ((await work.confirm?.({ fee: fee[0]?.amount ?? 0n })) !== false) return send();
+  throw new ChainError({ code: "REFUSED_BY_USER", message: "nothing was signed or sent" });
 }
 
 /** Simulates and prices the transaction, so that a person can see the fee before signing. */

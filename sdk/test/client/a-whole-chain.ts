@@ -22,7 +22,7 @@ import {
   type JsonObject,
   type TxResult,
 } from "@pyralog/chain/types";
-import { ClientError, type Rpc } from "#client";
+import type { Rpc } from "#client";
 import {
   aValidator,
   Chain,
@@ -31,6 +31,7 @@ import {
   type AnyMessage,
   type Person,
 } from "@pyralog/testnet/kit";
+import { EventLog } from "./event-log.ts";
 
 const unit = 10n ** 18n;
 const power = 10n;
@@ -44,11 +45,8 @@ export class WholeChain implements Rpc {
   readonly unstaked = new Set<string>();
   /** Judges the proofs that a transaction carries. */
   isValid: (proof: OwedProof) => boolean = () => false;
+  readonly index = new EventLog();
   readonly #chain: Chain;
-  readonly #txs = new Map<
-    string,
-    { readonly tx: Uint8Array; readonly result: TxResult; readonly height: bigint }
-  >();
 
   /** The first account runs the validator c0, the second c1; each has 1,000 PYR besides. */
   constructor(accounts: readonly string[], sections: JsonObject = {}) {
@@ -90,18 +88,24 @@ export class WholeChain implements Rpc {
     return defined(this.#block([tx])[0], "a block answers for each tx");
   }
 
+  /** Makes the next block so much later. */
+  skip(seconds: number): void {
+    this.#chain.lateSeconds += BigInt(seconds);
+    this.blocks(1);
+  }
+
   blocks(count: number): void {
     for (let done = 0; done < count; done++) this.#block([]);
   }
 
   #block(txs: readonly Uint8Array[]): readonly TxResult[] {
-    return this.#decided(finish(this.#chain.application.finalizeBlock(this.#request(txs))));
+    return this.#decided(txs, finish(this.#chain.application.finalizeBlock(this.#request(txs))));
   }
 
   /** As `#block`, also where contracts run: they take more than one turn. */
   async #blockLater(txs: readonly Uint8Array[]): Promise<readonly TxResult[]> {
     const work = this.#chain.application.finalizeBlock(this.#request(txs));
-    return this.#decided(await finishLater(work));
+    return this.#decided(txs, await finishLater(work));
   }
 
   #request(txs: readonly Uint8Array[]): FinalizeBlockRequest {
@@ -113,9 +117,10 @@ export class WholeChain implements Rpc {
     return { ...this.#chain.blockRequest(txs), decidedLastCommit: { round: 0, votes } };
   }
 
-  #decided(response: FinalizeBlockResponse): readonly TxResult[] {
+  #decided(txs: readonly Uint8Array[], response: FinalizeBlockResponse): readonly TxResult[] {
     assert.deepEqual(response.loud, []);
     this.#chain.commit();
+    this.index.add({ height: this.#chain.height, txs, response });
     return response.txResults;
   }
 
@@ -133,11 +138,11 @@ export class WholeChain implements Rpc {
       case "broadcast_tx_sync":
         return this.#broadcast(bytesFromBase64(String(params["tx"])));
       case "tx":
-        return this.#tx(hexFromBytes(bytesFromBase64(String(params["hash"]))).toUpperCase());
+        return this.index.tx(hexFromBytes(bytesFromBase64(String(params["hash"]))).toUpperCase());
       case "tx_confirmations":
         return { mines: false };
       default:
-        throw new Error(`nobody asks for ${method}`);
+        return this.index.call(method, params);
     }
   }
 
@@ -180,34 +185,8 @@ export class WholeChain implements Rpc {
   async #broadcast(tx: Uint8Array): Promise<unknown> {
     const hash = hexFromBytes(sha256(tx)).toUpperCase();
     const { code, codespace, log } = this.#chain.check(tx);
-    if (code === 0) {
-      const result = defined((await this.#blockLater([tx]))[0], "a block answers for each tx");
-      this.#txs.set(hash, { tx, result, height: this.#chain.height });
-    }
+    if (code === 0) await this.#blockLater([tx]);
     return { code, codespace, log, hash };
-  }
-
-  #tx(hash: string): unknown {
-    const found = this.#txs.get(hash);
-    if (found === undefined) {
-      throw new ClientError({ code: "RPC_REFUSED", message: `tx (${hash}) not found` });
-    }
-    const { code, codespace, log, gasWanted, gasUsed, events, data } = found.result;
-    return {
-      hash,
-      height: String(found.height),
-      index: 0,
-      tx: base64FromBytes(found.tx),
-      tx_result: {
-        code,
-        codespace,
-        log,
-        gas_wanted: String(gasWanted),
-        gas_used: String(gasUsed),
-        events,
-        data: base64FromBytes(data),
-      },
-    };
   }
 }
 

@@ -70,6 +70,7 @@ describe("Ethereum's tools on a local network", () => {
     assert.deepEqual([sent.signed, got.signed, got.received], [true, false, true]);
     assert.equal(sent.hash, got.hash);
     assert.match(got.summary, new RegExp(payee));
+    assert.equal(got.movements[0].amount, "7");
   });
 
   it("lets viem do the same", async () => {

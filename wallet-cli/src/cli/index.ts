@@ -5,7 +5,7 @@ export { defineCluster, defineGov } from "./gov.ts";
 export { defineCeremony, defineProver } from "./proving.ts";
 export { defineProof } from "./proof.ts";
 export { defineRollup } from "./rollup.ts";
-export { run, textOf } from "./run.ts";
+export { givenIn, run, textOf } from "./run.ts";
 export { defineShield } from "./shield.ts";
 export { defineStake, defineValidator } from "./stake.ts";
 export { defineShard } from "./shard.ts";

@@ -7,12 +7,13 @@ import type { Rpc } from "../rpc.ts";
 const path = (method: string): string => `/cosmos.gov.v1.Query/${method}`;
 const { queryWires } = govWires;
 
-export function fetchProposals(rpc: Rpc, status: number): Promise<readonly govWires.Proposal[]> {
+/** All, or those on which an account has voted. */
+export function fetchProposals(rpc: Rpc, voter = ""): Promise<readonly govWires.Proposal[]> {
   return allPages(async (page) => {
     const { proposals: items, pagination } = await queryApp(rpc, {
       path: path("Proposals"),
       method: queryWires.Proposals,
-      request: { proposalStatus: status, voter: "", depositor: "", pagination: page },
+      request: { proposalStatus: 0, voter, depositor: "", pagination: page },
     });
     return { items, pagination };
   });

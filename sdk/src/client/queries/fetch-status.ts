@@ -1,4 +1,4 @@
-import { bigintAt, member, textAt } from "../json.ts";
+import { bigintAt, member, textAt, textOrEmptyAt } from "../json.ts";
 import { queryNode } from "../query-node.ts";
 import type { Rpc } from "../rpc.ts";
 
@@ -13,6 +13,8 @@ export interface NodeStatus {
   /** Whether genesis marks this as a development chain. */
   readonly dev: boolean;
   readonly height: bigint;
+  /** The oldest block that the node has. */
+  readonly firstHeight: bigint;
   readonly time: string;
   readonly appHash: string;
   readonly catchingUp: boolean;
@@ -39,6 +41,7 @@ export async function fetchStatus(rpc: Rpc): Promise<NodeStatus> {
     peerId: typeof peerId === "string" ? peerId : "",
     dev: member(node, "other", "dev") === "true",
     height: bigintAt(latest, "latest_block_height"),
+    firstHeight: BigInt(textOrEmptyAt(sync, "earliest_block_height")),
     time: textAt(latest, "latest_block_time"),
     appHash: textAt(latest, "latest_app_hash"),
     catchingUp: member(sync, "catching_up") === true,

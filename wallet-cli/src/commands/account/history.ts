@@ -1,70 +1,77 @@
-/** `pyralog account history`: the transactions that an account signed or was paid by. */
-import { searchTxs, type FoundTx, type Rpc } from "@pyralog/sdk/client";
-import { displayFromAmount, plain, type Amount } from "@pyralog/sdk/text";
-import { tableFromRows } from "#render";
+/** `pyralog account history`: what an account signed, paid and received. */
+import type { Chain } from "@pyralog/sdk/client";
 import { usage } from "@pyralog/sdk/context";
+import * as history from "@pyralog/sdk/history";
+import { displayFromAmount, plain, type Result } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { describeTx } from "../tx/describe-tx.ts";
-import { describeEthereum, inOwnTerms, isEthereum } from "../tx/ethereum-tx.ts";
 
-const pageSize = 100;
-const limitMax = 1_000;
-
-export async function showHistory(
-  context: Context,
-  asked: { readonly who: string | undefined; readonly limit: string },
-): Promise<void> {
-  const limit = /^\d{1,4}$/.test(asked.limit) ? Number(asked.limit) : 0;
-  if (limit < 1 || limit > limitMax) throw usage(`--limit takes a number from 1 to ${limitMax}`);
-  const { prefix, denominations } = await context.chain();
-  const party = context.party(asked.who ?? context.fromName(), prefix);
-  const { address } = context.spelled(party.address, prefix);
-  const [signed, received] = await Promise.all([
-    newest(context.rpc, { query: `message.sender='${address}'`, limit }),
-    newest(context.rpc, { query: `transfer.recipient='${address}'`, limit }),
-  ]);
-  const all = [...new Map([...signed, ...received]).values()].toSorted(newestFirst);
-  const display = (coin: Amount): string => displayFromAmount(coin, denominations);
-  const denom = denominations[0]?.base ?? "apyr";
-  const txs = [];
-  for (const held of all.slice(0, limit)) {
-    const found = await inOwnTerms(held);
-    const lines = isEthereum(found.tx)
-      ? await describeEthereum(found, { display, denom })
-      : describeTx(found.tx, display);
-    const roles = { signed: signed.has(held.hash), received: received.has(held.hash) };
-    const { hash, height, code } = found;
-    txs.push({ hash, height: String(height), code, ...roles, summary: (lines[0] ?? "").trim() });
-  }
-  const rows = txs.map((tx) => [
-    tx.height,
-    tx.hash,
-    tx.signed ? "signed" : "received",
-    plain(tx.code === 0 ? tx.summary : `failed: ${tx.summary}`),
-  ]);
-  context.output.answer({
-    json: { address, txs },
-    text:
-      rows.length === 0
-        ? `This node's blocks have no transaction of ${address}.`
-        : tableFromRows(["height", "hash", "role", "what"], rows),
-  });
+interface Words {
+  readonly who: string | undefined;
+  readonly limit: string | undefined;
+  readonly before: string | undefined;
+  readonly all: boolean;
+  readonly csv: boolean;
 }
 
-/** The newest matching transactions, keyed by hash. */
-async function newest(
-  rpc: Rpc,
-  { query, limit }: { readonly query: string; readonly limit: number },
-): Promise<ReadonlyMap<string, FoundTx>> {
-  const found = new Map<string, FoundTx>();
-  const size = Math.min(limit, pageSize);
-  for (let page = 1; ; page++) {
-    const { total, txs } = await searchTxs(rpc, { query, page, size });
-    for (const tx of txs) found.set(tx.hash, tx);
-    if (page * size >= Math.min(total, limit)) return found;
+export async function showHistory(context: Context, words: Words): Promise<void> {
+  const { output, rpc } = context;
+  const limit = limitOf(context, words);
+  const chain = await context.chain();
+  const party = context.party(words.who ?? context.fromName(), chain.prefix);
+  const { address } = context.spelled(party.address, chain.prefix);
+  const isWhole = words.all || (words.csv && words.limit === undefined);
+  const pages: history.HistoryPage[] = [];
+  for await (const page of history.historyPages(rpc, { address, limit, before: words.before })) {
+    if (words.csv && pages.length === 0) output.data(history.historyCsvHeader);
+    if (words.csv) output.data(history.historyCsvRows(page.entries, chain.denominations));
+    else if (!output.json) output.data(page.entries.map((one) => textOf(one, chain)).join(""));
+    if (!output.json) pages.pop();
+    pages.push(page);
+    if (!isWhole) break;
   }
+  conclude(context, { address, pages });
 }
 
-function newestFirst(one: FoundTx, other: FoundTx): number {
-  return one.height === other.height ? other.index - one.index : Number(other.height - one.height);
+function conclude(
+  { output }: Context,
+  { address, pages }: { readonly address: string; readonly pages: history.HistoryPage[] },
+): void {
+  const { next = null, firstHeight = 1 } = pages.at(-1) ?? {};
+  const txs = pages.flatMap(({ entries }) => entries.map(jsonOf));
+  output.answer({ json: { address, txs, next, firstHeight }, text: "" });
+  if (output.json) return;
+  if (txs.length === 0) output.say(`This node's blocks have nothing of ${address}.`);
+  if (next !== null) output.say(`There is more: add --before ${next}, or --all.`);
+  else if (firstHeight > 1) output.say(`warning: this node has no blocks before ${firstHeight}`);
+}
+
+function limitOf({ output }: Context, { limit, all, csv }: Words): number {
+  const most = history.historyLimitMax;
+  if (csv && output.json) throw usage("give either --csv or --json");
+  if (all && limit !== undefined) throw usage("give either --all or --limit");
+  if (limit === undefined) return all || csv ? most : 20;
+  if (/^[1-9]\d*$/.test(limit) && Number(limit) <= most) return Number(limit);
+  throw usage(`--limit takes a number from 1 to ${most}`);
+}
+
+function jsonOf({ hash, height, movements, ...rest }: history.HistoryEntry): Result["json"] {
+  const moved = movements.map((movement) => ({ ...movement, amount: String(movement.amount) }));
+  return { hash: hash ?? null, height: String(height), ...rest, movements: moved };
+}
+
+function textOf(entry: history.HistoryEntry, { denominations }: Chain): string {
+  const { time, height, hash = "", code, failure, summary, memo, movements } = entry;
+  const lines = [
+    `${time.replace(/\.\d+Z$/, "Z")}  block ${height}  ${hash}`.trimEnd(),
+    ...(entry.signed || hash === "" ? [`  ${summary}`] : []),
+    ...(code === 0 ? [] : [`  failed: ${failure}`]),
+    ...(memo === "" ? [] : [`  memo ${JSON.stringify(memo)}`]),
+    ...movements.map(({ kind, amount, denom, counterparty }) => {
+      const [sign, size, way] = amount < 0n ? ["-", -amount, "to"] : ["+", amount, "from"];
+      const party = kind === "payment" || kind === "token" ? ` ${way} ${counterparty}` : "";
+      const coins = displayFromAmount({ denom, amount: size }, denominations);
+      return `  ${sign}${coins}  ${kind}${party}`;
+    }),
+  ];
+  return `${lines.map(plain).join("\n")}\n`;
 }

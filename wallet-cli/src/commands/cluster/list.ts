@@ -10,7 +10,7 @@ import { fetchAdmission, fetchClusters, fetchStatus, fetchValidators } from "@py
 import { plain, type Result } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
-import { consensusAddressOf } from "../stake/halt-warning.ts";
+import { consensusAddressOf } from "@pyralog/sdk/staking";
 import { clusterJson, statusOf } from "./join.ts";
 
 type Known = etcd.KnownCluster;

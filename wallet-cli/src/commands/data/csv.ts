@@ -6,6 +6,7 @@
 import { stringify } from "csv-stringify/sync";
 import { base64FromBytes } from "@pyralog/chain/base";
 import { usage } from "@pyralog/sdk/context";
+import { asSpreadsheetText, reinterpreted } from "@pyralog/sdk/text";
 import { CsvRows } from "./csv-rows.ts";
 import {
   assertStorable,
@@ -20,12 +21,6 @@ import { textIn } from "@pyralog/sdk/data";
 const columns = ["key", "value", "encoding"];
 export const csvHeader = `${columns.join(",")}\n`;
 
-const month = "(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*";
-/** Also matches after leading apostrophes, so that the escaping is reversible. */
-const reinterpreted = new RegExp(
-  `^'*(?:\\t|\\s*(?:[-=+@#＝＋－＠]|[$€£(.,]?\\d|${month}[-/ .]*\\d|(?:true|false)\\s*$))`,
-  "i",
-);
 /** Control characters, which editors and spreadsheets drop or change. */
 // oxlint-disable-next-line no-control-regex -- these are what it is about
 const fragile = /[\u0000-\u0008\u000B-\u001F\u007F-\u009F]/;
@@ -40,10 +35,6 @@ function rowFrom({ key, value }: Pair): readonly string[] {
   const isText = texts.length === 2 && !texts.some((text) => fragile.test(text));
   const cells = isText ? texts : [key, value].map(base64FromBytes);
   return [...cells.map(asSpreadsheetText), isText ? "" : "base64"];
-}
-
-export function asSpreadsheetText(cell: string): string {
-  return reinterpreted.test(cell) ? `'${cell}` : cell;
 }
 
 /**

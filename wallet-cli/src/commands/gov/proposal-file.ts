@@ -1,27 +1,14 @@
 /** A proposal file as the Cosmos SDK's `tx gov submit-proposal` takes it. */
-import type { Any } from "@pyralog/chain/codec";
-import { bech32FromBytes } from "@pyralog/chain/crypto";
-import { moduleAddress } from "@pyralog/chain/execution";
 import type { Chain, Coin } from "@pyralog/sdk/client";
 import { amountsFromText, RenderError } from "@pyralog/sdk/text";
-import { anyFromJson, knownMessage, knownType } from "@pyralog/sdk/words";
+import { messagesFromJson, type ProposalDraft } from "@pyralog/sdk/governance";
 import { usage } from "@pyralog/sdk/context";
-import { fieldsOf, isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
-
-export interface ProposalFile {
-  readonly title: string;
-  readonly summary: string;
-  readonly metadata: string;
-  readonly expedited: boolean;
-  readonly messages: readonly Any[];
-  /** Undefined if the file has no such field. */
-  readonly deposit: readonly Coin[] | undefined;
-}
+import { fieldsOf, parseJson, readInputFile } from "@pyralog/sdk/files";
 
 const names = ["title", "summary", "messages", "deposit", "metadata", "expedited"];
 
 /** @throws CommandError `USAGE`, JsonMappingError `MESSAGE_INVALID`, each naming the field */
-export function readProposal(file: string, chain: Chain): ProposalFile {
+export function readProposal(file: string, chain: Chain): ProposalDraft {
   const fields = fieldsOf(parseJson(readInputFile(file), file), { place: file, names });
   const textAt = (name: string): string => {
     const value = fields[name] ?? "";
@@ -43,16 +30,8 @@ export function readProposal(file: string, chain: Chain): ProposalFile {
     metadata: textAt("metadata"),
     expedited,
     deposit: hasDeposit ? depositFrom(textAt("deposit"), { file, chain }) : undefined,
-    messages: messages.map((message: unknown, index) => {
-      const json = withAuthority(message, chain);
-      return anyFromJson({ json, known: knownType, path: `messages[${index}]` });
-    }),
+    messages: messagesFromJson(messages, chain),
   };
-}
-
-/** The account that signs every message of a proposal. */
-export function govAddress({ prefix }: Chain): string {
-  return bech32FromBytes({ prefix, bytes: moduleAddress("gov") });
 }
 
 /** As in the SDK, an empty string means no deposit. */
@@ -67,11 +46,4 @@ function depositFrom(
     if (!(error instanceof RenderError)) throw error;
     throw usage(`${file}: deposit: ${error.message}`);
   }
-}
-
-/** `authority` can have only one value, so a file may leave it out. */
-function withAuthority(message: unknown, chain: Chain): unknown {
-  if (!isObject(message) || (message["authority"] ?? "") !== "") return message;
-  const hasField = knownMessage(String(message["@type"]))?.fields["authority"] !== undefined;
-  return hasField ? { ...message, authority: govAddress(chain) } : message;
 }

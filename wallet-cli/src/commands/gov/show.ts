@@ -2,41 +2,30 @@
 import type { Json } from "@pyralog/chain/types";
 import { jsonFromAny, knownType } from "@pyralog/sdk/words";
 import { govWires } from "@pyralog/governance/gov";
-import {
-  fetchProposal,
-  fetchProposals,
-  fetchTally,
-  fetchValidators,
-  fetchVotingRules,
-  type Chain,
-} from "@pyralog/sdk/client";
+import { fetchProposal, fetchProposals, fetchVotingRules, type Chain } from "@pyralog/sdk/client";
 import { displayFromAmount, paragraphs, plain } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
-import { bondStatus } from "@pyralog/chain/codec";
+import { fetchStanding, proposalFrom, type Tally } from "@pyralog/sdk/governance";
 import type { Context } from "../context.ts";
 import { messageLines } from "./message-lines.ts";
 import { fetchRollupRules } from "./rollup-rules.ts";
 import { upgradeWarnings } from "./upgrade-warnings.ts";
 import { idFromText } from "./vote.ts";
 
-const statuses: ReadonlyMap<number, string> = new Map(
-  Object.entries(govWires.proposalStatus).map(([name, status]) => [status, name]),
-);
 const titleMax = 40;
 const barWidth = 40;
 
-function statusOf({ status }: govWires.Proposal): string {
-  return statuses.get(status) ?? "unknown";
+function statusOf(proposal: govWires.Proposal): string {
+  return proposalFrom(proposal).status;
 }
 
-function endOf({ votingEndTime, depositEndTime }: govWires.Proposal): string {
-  const { seconds } = votingEndTime ?? depositEndTime;
-  return new Date(Number(seconds) * 1000).toISOString().replace(".000Z", "Z");
+function endOf(proposal: govWires.Proposal): string {
+  return proposalFrom(proposal).endsAt.toISOString().replace(".000Z", "Z");
 }
 
 export async function listProposals(context: Context): Promise<void> {
   await context.chain();
-  const proposals = (await fetchProposals(context.rpc, 0)).toReversed();
+  const proposals = (await fetchProposals(context.rpc)).toReversed();
   context.output.answer({
     json: {
       proposals: proposals.map((proposal) => ({
@@ -59,30 +48,6 @@ export async function listProposals(context: Context): Promise<void> {
             ]),
           ),
   });
-}
-
-interface Standing {
-  readonly yes: bigint;
-  readonly abstain: bigint;
-  readonly no: bigint;
-  readonly veto: bigint;
-  readonly bonded: bigint;
-}
-
-async function standingOf(context: Context, id: bigint): Promise<Standing> {
-  const [tally, validators] = await Promise.all([
-    fetchTally(context.rpc, id),
-    fetchValidators(context.rpc),
-  ]);
-  return {
-    yes: BigInt(tally.yesCount),
-    abstain: BigInt(tally.abstainCount),
-    no: BigInt(tally.noCount),
-    veto: BigInt(tally.noWithVetoCount),
-    bonded: validators
-      .filter(({ status }) => status === bondStatus.bonded)
-      .reduce((sum, { tokens }) => sum + BigInt(tokens), 0n),
-  };
 }
 
 function share(part: bigint, of: bigint): number {
@@ -109,7 +74,7 @@ function percentOf(part: string | number): string {
 
 /** Shows the tally against the quorum, the pass threshold and the veto threshold. */
 function standingLines(
-  standing: Standing,
+  standing: Tally,
   by: { readonly rules: govWires.Params; readonly isExpedited: boolean },
 ): readonly string[] {
   const { yes, abstain, no, veto, bonded } = standing;
@@ -131,7 +96,7 @@ function standingLines(
   });
 }
 
-function standingJson(standing: Standing): { readonly [name: string]: string } {
+function standingJson(standing: Tally): { readonly [name: string]: string } {
   return Object.fromEntries(
     Object.entries(standing).map(([name, amount]: [string, bigint]) => [name, amount.toString()]),
   );
@@ -143,7 +108,7 @@ export async function showProposal(context: Context, text: string): Promise<void
   const [proposal, rules, standing] = await Promise.all([
     fetchProposal(context.rpc, id),
     fetchVotingRules(context.rpc),
-    standingOf(context, id),
+    fetchStanding(context.rpc, id),
   ]);
   const carried: readonly Json[] = proposal.messages.map((any) => jsonFromAny(any, knownType));
   const isExpedited = proposal.expedited;
@@ -214,7 +179,7 @@ function doingLines(proposal: govWires.Proposal, chain: Chain): readonly string[
 
 export async function showTally(context: Context, text: string): Promise<void> {
   const chain = await context.chain();
-  const standing = await standingOf(context, idFromText(text));
+  const standing = await fetchStanding(context.rpc, idFromText(text));
   const denom = chain.denominations[0]?.base ?? "apyr";
   context.output.answer({
     json: { id: text, ...standingJson(standing) },

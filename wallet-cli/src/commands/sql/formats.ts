@@ -1,7 +1,6 @@
 /** A query's result as text. Numbers keep every digit that the node sent. */
 import type { Json } from "@pyralog/chain/types";
-import { plain } from "@pyralog/sdk/text";
-import { asSpreadsheetText } from "../data/csv.ts";
+import { csvCell, plain } from "@pyralog/sdk/text";
 
 interface Result {
   readonly columns: readonly string[];
@@ -35,17 +34,12 @@ export function csvFromResult({ columns, types, rows }: Result): string {
     const text = textOf(cell);
     const isNumber = areNumeric[at] === true && !text.endsWith("Infinity");
     const isSafe = types[at] === "BOOLEAN" || isNumber;
-    return isSafe ? text : quoted(asSpreadsheetText(text));
+    return isSafe ? text : csvCell(text);
   };
-  const head = columns.map((name) => quoted(asSpreadsheetText(name)));
+  const head = columns.map(csvCell);
   return [head, ...rows.map((row) => row.map(cellFrom))]
     .map((row) => `${row.join(",")}\n`)
     .join("");
-}
-
-/** Also quotes cells that contain other locales' separators. */
-function quoted(text: string): string {
-  return /[",;\t\r\n]|^\s|\s$|^$/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 function textOf(cell: Json): string {

@@ -1,6 +1,7 @@
 /** The warning before a transaction that would give a third of the power to silent validators. */
 import { hexFromBytes } from "@pyralog/chain/base";
-import { keyWire, type StakingValidatorMessage } from "@pyralog/chain/codec";
+import { consensusAddressOf } from "@pyralog/sdk/staking";
+import { type StakingValidatorMessage } from "@pyralog/chain/codec";
 import { createPublicKey, validatorAddress } from "@pyralog/chain/types";
 import { membershipWires } from "@pyralog/governance/membership";
 import {
@@ -121,10 +122,6 @@ function candidateOf(
     isAdmitted: isAdmitted(operator, registry),
     isSigning: !jailed && signers.has(consensusAddressOf(validator)),
   };
-}
-
-export function consensusAddressOf({ consensusPubkey }: StakingValidatorMessage): string {
-  return addressOfKey(keyWire.decode(consensusPubkey?.value ?? new Uint8Array()).key);
 }
 
 function addressOfKey(bytes: Uint8Array): string {

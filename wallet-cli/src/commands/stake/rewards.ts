@@ -1,13 +1,11 @@
-import { fetchCommission, fetchDelegations, fetchRewards, type Chain } from "@pyralog/sdk/client";
+import { fetchRewards, type Chain } from "@pyralog/sdk/client";
 import { displayFromAmount } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
-import { distributionWires } from "@pyralog/governance/distribution";
-import type { Any } from "@pyralog/chain/codec";
+import { withdrawRewardsAction } from "@pyralog/sdk/staking";
 import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
-import { operatorAddress } from "@pyralog/sdk/tx";
-import { findValidator, validatorNames } from "./find-validator.ts";
+import { validatorNames } from "./find-validator.ts";
 
 export function tokenOf({ denominations }: Chain): string {
   return denominations[0]?.base ?? "apyr";
@@ -53,23 +51,7 @@ export async function withdrawRewards(
   asked: { readonly validator: string | undefined; readonly commission: boolean },
 ): Promise<void> {
   const actor = await actorOf(context);
-  const { chain, address: delegatorAddress } = actor;
-  const from =
-    asked.validator === undefined
-      ? (await fetchDelegations(context.rpc, delegatorAddress)).map(({ validator }) => validator)
-      : [(await findValidator(context, { text: asked.validator, chain })).operatorAddress];
-  const { withdrawRewardWire, withdrawCommissionWire } = distributionWires;
-  const messages: Any[] = from.map((validatorAddress) => ({
-    typeUrl: `/${withdrawRewardWire.name}`,
-    value: withdrawRewardWire.encode({ delegatorAddress, validatorAddress }),
-  }));
-  if (asked.commission) {
-    const validatorAddress = operatorAddress(actor.bytes, chain);
-    if ((await fetchCommission(context.rpc, validatorAddress)) > 0n) {
-      const value = withdrawCommissionWire.encode({ validatorAddress });
-      messages.push({ typeUrl: `/${withdrawCommissionWire.name}`, value });
-    }
-  }
-  if (messages.length === 0) throw usage(`${actor.name} has nothing to withdraw`);
-  await act(context, { actor, messages });
+  const action = await withdrawRewardsAction(context, { ...asked, delegator: actor.address });
+  if (action.messages.length === 0) throw usage(`${actor.name} has nothing to withdraw`);
+  await act(context, { actor, ...action });
 }

@@ -1,27 +1,17 @@
 /** `pyralog stake validators | positions`: lists validators and an account's delegations. */
-import { bondStatus, type StakingValidatorMessage } from "@pyralog/chain/codec";
 import {
   fetchDelegations,
   fetchUnbondings,
   fetchValidators,
   type Position,
 } from "@pyralog/sdk/client";
+import { statusOf } from "@pyralog/sdk/staking";
 import { displayFromAmount, plain } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
 import { withPoint } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { shortName, validatorNames } from "./find-validator.ts";
 import { tokenOf } from "./rewards.ts";
-
-const statuses: ReadonlyMap<number, string> = new Map([
-  [bondStatus.bonded, "bonded"],
-  [bondStatus.unbonding, "unbonding"],
-  [bondStatus.unbonded, "unbonded"],
-]);
-
-export function statusOf(validator: StakingValidatorMessage): string {
-  return validator.jailed ? "jailed" : (statuses.get(validator.status) ?? "unknown");
-}
 
 export function percentText(atomics: string): string {
   return `${Number((Number(withPoint(atomics)) * 100).toFixed(2))} %`;

@@ -3,15 +3,9 @@ import type { Interface } from "ethers";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
 import type { FoundTx } from "@pyralog/sdk/client";
+import { isEthereum } from "@pyralog/sdk/history";
 import { hexFromAddress, type Amount } from "@pyralog/sdk/text";
 import { reasonOf } from "../contract/reason.ts";
-
-/** The first byte of a Cosmos transaction: the protobuf tag of its body. */
-const cosmosStart = 0x0a;
-
-export function isEthereum(tx: Uint8Array): boolean {
-  return tx[0] !== cosmosStart;
-}
 
 /** Returns other transactions unchanged. The ABI decodes the contract's custom errors. */
 export async function inOwnTerms(found: FoundTx, spoken?: Interface): Promise<FoundTx> {

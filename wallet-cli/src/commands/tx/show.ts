@@ -1,10 +1,11 @@
 import { fetchConfirmations, findTx } from "@pyralog/sdk/client";
+import { isEthereum } from "@pyralog/sdk/history";
 import { displayFromAmount, type Amount } from "@pyralog/sdk/text";
 import { answerMined } from "./await-tx.ts";
 import { describeTx } from "./describe-tx.ts";
 import { CommandError } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { describeEthereum, inOwnTerms, isEthereum } from "./ethereum-tx.ts";
+import { describeEthereum, inOwnTerms } from "./ethereum-tx.ts";
 import { hashFromText } from "@pyralog/sdk/tx";
 import { answerFromFound, lineFromFound } from "./tx-answer.ts";
 

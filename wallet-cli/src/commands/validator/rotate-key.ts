@@ -11,8 +11,7 @@ import { ClientError, fetchVotingPowers, queryApp } from "@pyralog/sdk/client";
 import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { operatorAddress } from "@pyralog/sdk/tx";
-import { findValidator } from "../stake/find-validator.ts";
-import { consensusAddressOf } from "../stake/halt-warning.ts";
+import { consensusAddressOf, findValidator } from "@pyralog/sdk/staking";
 import { act, actorOf } from "../tx/act.ts";
 import { publicKeyFrom } from "./public-key.ts";
 
@@ -23,7 +22,7 @@ export async function rotateKey(context: Context, pubkey: string): Promise<void>
   const actor = await actorOf(context);
   const { chain } = actor;
   const validatorAddress = operatorAddress(actor.bytes, chain);
-  const validator = await findValidator(context, { text: validatorAddress, chain });
+  const validator = await findValidator(context, validatorAddress);
   const bytes = ed25519Address(publicKey);
   if (equalBytes(keyWire.decode(validator.consensusPubkey?.value ?? bytes).key, publicKey)) {
     throw usage(

@@ -3,16 +3,15 @@ import { displayFromAmount, paragraphs, plain } from "@pyralog/sdk/text";
 import { withPoint } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { operatorAddress } from "@pyralog/sdk/tx";
-import { findValidator } from "../stake/find-validator.ts";
-import { consensusAddressOf } from "../stake/halt-warning.ts";
+import { consensusAddressOf, findValidator, statusOf } from "@pyralog/sdk/staking";
 import { tokenOf } from "../stake/rewards.ts";
-import { percentText, statusOf } from "../stake/show.ts";
+import { percentText } from "../stake/show.ts";
 
 export async function showValidator(context: Context, text: string | undefined): Promise<void> {
   const chain = await context.chain();
   const own = (): string =>
     operatorAddress(context.keystore.show(context.fromName()).address, chain);
-  const validator = await findValidator(context, { text: text ?? own(), chain });
+  const validator = await findValidator(context, text ?? own());
   const { description, commission, operatorAddress: operator, tokens } = validator;
   const earned = await fetchCommission(context.rpc, operator);
   const display = (amount: bigint): string =>

@@ -1,0 +1,93 @@
+/** Errors as sentences for a person: no wrapper text, no flags of the CLI, and amounts in PYR. */
+import { ChainError } from "@pyralog/chain/base";
+import { displayFromAmount, plain, pyr, type Unit } from "#text";
+
+/** By the text of the chain's refusal, which is all that a simulation returns. */
+const sentences: readonly (readonly [RegExp, string])[] = [
+  [
+    /.*spendable balance \S+ is smaller than ([^\s:]+).*/,
+    "the account cannot pay $1 and the fee; choose a smaller amount",
+  ],
+  [/.*insufficient funds for gas.*/, "the account cannot pay the amount and the fee"],
+  [/.*account sequence mismatch.*|nonce too .*/, "another transaction came first; send it again"],
+  [/.*validator does not exist.*/, "there is no such validator"],
+  [/.*no delegation (?:for|distribution).*/, "the account has no stake with this validator"],
+  [/.*(?:insufficient delegation shares|invalid shares amount).*/, "that is more than is staked"],
+  [/.*too many (unbonding|redelegation) .*/, "too many $1s are under way; wait until one ends"],
+  [
+    /.*redelegation to this validator already.*/,
+    "redelegated stake cannot move again until the unbonding time is over",
+  ],
+  [/.*unknown proposal.*|proposal \d+ doesn't exist.*/, "there is no such proposal"],
+  [/.*inactive proposal.*/, "the proposal is not open for that now"],
+  [/.*invalid proposer.*/, "only its proposer can cancel a proposal"],
+];
+
+/** The chain's reason for a refusal, as a clause. */
+export function explainRefusal(log: string, units: readonly Unit[] = [pyr]): string {
+  const reason = plain(log)
+    .replace(/rpc error: code = \w+ desc = /, "")
+    .replace(/ with gas used: '\d+'|: unknown request$/g, "")
+    .replace(/failed to execute message; message index: \d+: /, "");
+  const [pattern, sentence] = sentences.find(([each]) => each.test(reason)) ?? [/^$/, ""];
+  return inDisplayUnits(reason.replace(pattern, sentence), units);
+}
+
+/** Takes whatever a call or a wallet threw. */
+export function explainError(error: unknown, units: readonly Unit[] = [pyr]): string {
+  const clause = clauseOf(error, units).replace(/\.$/, "");
+  // An address, a function's name or a hash keeps its case.
+  const isWord = /^[a-z]+\b(?!\()/.test(clause);
+  return `${isWord ? clause.charAt(0).toUpperCase() + clause.slice(1) : clause}.`;
+}
+
+function clauseOf(error: unknown, units: readonly Unit[]): string {
+  if (!(error instanceof ChainError)) {
+    // Wallets reject with plain objects.
+    const hasMessage = typeof error === "object" && error !== null && "message" in error;
+    return explainRefusal(String(hasMessage ? error.message : error), units);
+  }
+  const { code, message } = error;
+  const [, log] = /^the transaction failed in block [^:]*: (.*)/s.exec(message) ?? [];
+  if (log !== undefined) {
+    return `the transaction failed, and only its fee was paid: ${explainRefusal(log, units)}`;
+  }
+  return (
+    byCode.get(code) ?? lackOf(error, units) ?? withoutCommands(explainRefusal(message, units))
+  );
+}
+
+function lackOf({ facts }: ChainError, units: readonly Unit[]): string | undefined {
+  const { held, needed, denom } = facts;
+  if (typeof held !== "bigint" || typeof needed !== "bigint" || denom === undefined) return;
+  const [has, needs, lacks] = [held, needed, needed - held].map((amount) =>
+    displayFromAmount({ denom: String(denom), amount }, units),
+  );
+  return `the account holds ${has}, and needs ${needs} with the fee: ${lacks} is missing`;
+}
+
+const byCode: ReadonlyMap<string, string> = new Map([
+  ["NODE_UNREACHABLE", "the node does not answer"],
+  ["ACCOUNT_UNKNOWN", "this account has no coins yet, so it cannot pay the fee"],
+  ["NOT_FINAL", "it is not final yet; look at the account before you send it again"],
+]);
+
+/** Drops the advice that only a terminal can follow. */
+function withoutCommands(text: string): string {
+  return text
+    .replace(/ \(see `pyralog[^)]*\)/, "")
+    .replace(/[;.] [^;.]*(?:`pyralog | --[a-z]).*$/, "")
+    .replace(/, 0x…, or the name of a key of yours$/, " or 0x and 40 digits");
+}
+
+function inDisplayUnits(text: string, units: readonly Unit[]): string {
+  return units.reduce(
+    (said, { base: denom }) =>
+      said
+        .replaceAll(new RegExp(` \\(\\d+${denom}\\)`, "g"), "")
+        .replaceAll(new RegExp(`\\b(\\d{1,78})${denom}\\b`, "g"), (_, digits: string) =>
+          displayFromAmount({ denom, amount: BigInt(digits) }, units),
+        ),
+    text,
+  );
+}
