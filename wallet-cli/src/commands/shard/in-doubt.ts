@@ -34,7 +34,7 @@ export function textFromPart(doubt: PartInDoubt): string {
   const names = keys.map(({ key, rangeEnd }) => (rangeEnd === "" ? key : `${key}..${rangeEnd}`));
   if (transaction !== null) {
     return plain(
-      `After a restore, ${shard} may lack writes of the cross-cluster transaction ${transaction}. ` +
+      `After a restore, ${shard} may lack writes of cross-cluster transaction ${transaction}. ` +
         `If \`pyralog data outcome ${transaction}\` says committed, check: ${names.join(" ")}`,
     );
   }
