@@ -44,6 +44,7 @@ import { messageBytesMax } from "#ports";
 import { rpcLimits } from "#api/http";
 import { sharedLeaseLimits } from "#cluster/shards";
 import { tableLimits } from "#cluster/columns";
+import { historyLimits } from "#cluster/history";
 import { sqlLimits } from "#sql";
 import { storageLimits } from "#storage";
 
@@ -101,6 +102,7 @@ const defaults = {
   "node/api/ethereum": ethereumLimits,
   "node/api/explorer": explorerLimits,
   "node/cluster/tables": tableLimits,
+  "node/cluster/history": historyLimits,
   "node/api/postgres": postgresLimits,
   "node/sql": sqlLimits,
   "node/backup": backupLimits,

@@ -2,9 +2,11 @@
  * A cluster of one member without a log or a disk: what is proposed is applied at once. The API
  * over it behaves as over a real one, so that only the API is tested.
  */
+import { randomBytes } from "node:crypto";
 import { etcd } from "@pyralog/chain/codec";
 import { assert, ok, refused, type Result } from "@pyralog/chain/base";
 import { ClusterError, LeaseClock, type ClusterErrorCode } from "@pyralog/node/cluster/mvcc";
+import { createStamp } from "@pyralog/node/cluster/drivers";
 import {
   KeyValueMachine,
   type ClusterBackend,
@@ -21,6 +23,11 @@ function failed(code: ClusterErrorCode): Result<never, ClusterError> {
 export class LoneCluster implements ClusterBackend {
   readonly machine = new KeyValueMachine({ committed: { getSync: () => undefined } });
   readonly #clock = new LeaseClock(this.machine.leases);
+  readonly #stamp = createStamp({
+    state: this,
+    clock: { now: () => BigInt(Date.now()) * 1_000_000n },
+    entropy: { bytes: (count) => new Uint8Array(randomBytes(count)) },
+  });
   readonly #member: etcd.Member;
   readonly #expiry: NodeJS.Timeout;
   #members: readonly etcd.Member[];
@@ -44,6 +51,7 @@ export class LoneCluster implements ClusterBackend {
 
   propose(request: Partial<etcd.InternalRaftRequest>): Proposed {
     const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
+    this.#stamp(whole);
     // As it comes out of a log: what is missing there is missing here.
     const logged = etcd.internalRaftRequestWire.decode(etcd.internalRaftRequestWire.encode(whole));
     return Promise.resolve(this.machine.apply({ index: ++this.#index, request: logged }));

@@ -23,6 +23,7 @@ import { featureMethods } from "./services/features.ts";
 import { grantMethods } from "./services/grants.ts";
 import { healthMethods } from "./services/health.ts";
 import { keyValueMethods } from "./services/key-value.ts";
+import { historyMethods } from "./services/history.ts";
 import { idMethods } from "./services/ids.ts";
 import { leaseMethods } from "./services/lease.ts";
 import { lockMethods } from "./services/lock.ts";
@@ -122,6 +123,7 @@ export function methodsOf(handler: ClusterHandler, directory?: Promise<ClusterDi
     ...replicationMethods(handler),
     ...shardMethods(handler),
     ...tableMethods(handler),
+    ...historyMethods(handler),
   };
 }
 

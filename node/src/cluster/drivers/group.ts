@@ -22,6 +22,7 @@ import type { RaftLog } from "#cluster/stores";
 import { CommitNotices } from "./commit-notices.ts";
 import { inBatches } from "./in-batches.ts";
 import { clusterLimits } from "./limits.ts";
+import type { Stamp } from "./history/proposal-stamps.ts";
 import { Proposals, type Answer } from "./proposals.ts";
 import { ReadRounds } from "./read-rounds.ts";
 
@@ -35,6 +36,7 @@ export interface GroupParts {
   readonly timers: Timers;
   readonly entropy: Entropy;
   readonly log: Log;
+  readonly stamp: Stamp;
   /** Sends messages to other members; undeliverable ones are reported back. */
   readonly send: (messages: readonly Message[]) => void;
   /** Whether every follower waits only for its own proposals and reads; see `CommitNotices`. */
@@ -134,10 +136,13 @@ export class Group {
     if (waiting === undefined)
       return Promise.resolve(refused(new ClusterError("REQUESTS_TOO_MANY")));
     const { id, answer } = waiting;
-    const whole = { ...noRequest, ...request, id: BigInt(id) };
-    const bytes = etcd.internalRaftRequestWire.encode(whole);
-    offer({ id, bytes });
+    offer({ id, bytes: this.#encode({ ...noRequest, ...request, id: BigInt(id) }) });
     return answer;
+  }
+
+  #encode(entry: Parameters<Stamp>[0]): Uint8Array {
+    this.#parts.stamp(entry);
+    return etcd.internalRaftRequestWire.encode(entry);
   }
 
   /** Resolves when the change is applied here. */
@@ -152,7 +157,7 @@ export class Group {
 
   /** Proposes without waiting for a result; the request may get lost. */
   tell(request: Partial<etcd.InternalRaftRequest>): void {
-    const bytes = etcd.internalRaftRequestWire.encode({ ...noRequest, ...request });
+    const bytes = this.#encode({ ...noRequest, ...request });
     this.#offerOnce([], () => this.#raft.propose(bytes));
   }
 

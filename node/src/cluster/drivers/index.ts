@@ -5,6 +5,8 @@ export { BlockedWrites, isHeld } from "./blocked-writes.ts";
 export { damageMetrics } from "./upkeep/damage-watch.ts";
 export { fencePath } from "./membership/fence.ts";
 export type { Follower, FollowerParts } from "./follower.ts";
+export { answerHistory } from "./history/answer-history.ts";
+export { createStamp } from "./history/proposal-stamps.ts";
 export { IdIssuer, type Reservations } from "./id-issuer.ts";
 export { isRelated, lineageWire, supersedes } from "./membership/lineage.ts";
 export { loadMembership, membershipFileName, type HomeDisk } from "./membership/membership-file.ts";

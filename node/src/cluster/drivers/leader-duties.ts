@@ -3,6 +3,7 @@ import { ClusterError, endless, LeaseClock } from "#cluster/mvcc";
 import type { Clock } from "#ports";
 import type { Group } from "./group.ts";
 import { RevisionHistory } from "./revision-history.ts";
+import { HistoryWorker } from "./history/history-worker.ts";
 import { IdIssuer } from "./id-issuer.ts";
 import { IndexBuilder } from "./index-builder.ts";
 import { clusterLimits } from "./limits.ts";
@@ -22,6 +23,7 @@ export class LeaderDuties {
   readonly #clock: Clock;
   readonly #history = new RevisionHistory();
   readonly #indexes: IndexBuilder;
+  readonly #logs: HistoryWorker;
   #leases: LeaseClock;
   #term = 0;
   #leasesMs = 0;
@@ -33,6 +35,7 @@ export class LeaderDuties {
     this.#state = parts.state;
     this.#clock = parts.clock;
     this.#indexes = new IndexBuilder(parts);
+    this.#logs = new HistoryWorker(parts);
     this.#leases = new LeaseClock(parts.state.machine.leases);
   }
 
@@ -45,6 +48,7 @@ export class LeaderDuties {
     }
     if (this.#term !== hardState.term) this.#begin(hardState.term, now);
     this.#indexes.tick();
+    this.#logs.tick();
     if (now - this.#leasesMs < leasesEveryMs) return;
     this.#leasesMs = now;
     this.#endLeases(now);

@@ -23,6 +23,7 @@ import type { Follower, FollowerParts } from "./follower.ts";
 import { Checkpoints } from "./checkpoints.ts";
 import { loadFence } from "./membership/fence.ts";
 import { Group } from "./group.ts";
+import { createStamp } from "./history/proposal-stamps.ts";
 import { BlockedWrites, isHeld } from "./blocked-writes.ts";
 import { clusterLimits } from "./limits.ts";
 import { LeaderDuties } from "./leader-duties.ts";
@@ -115,7 +116,8 @@ export class ClusterMember implements ClusterBackend {
       this.#checkpoints.consider(options.failed);
       this.levels.consider();
     };
-    const parts = { ...options, memberId, raftLog, state, applied, groupOf, ask };
+    const stamp = createStamp({ ...options, state });
+    const parts = { ...options, memberId, raftLog, state, applied, groupOf, ask, stamp };
     const upkeep = { ...parts, table, checkpoints, pacing: this.pacing };
     const first = new Group({
       ...parts,

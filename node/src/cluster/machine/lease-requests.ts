@@ -1,6 +1,13 @@
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { ClusterError, deleteKey, keysPerStep, type Answer, type Keyspace } from "#cluster/mvcc";
+import {
+  ClusterError,
+  deleteKey,
+  keysPerStep,
+  leaseAuthor,
+  type Answer,
+  type Keyspace,
+} from "#cluster/mvcc";
 import type { ShardMachine } from "#cluster/shards";
 import type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 
@@ -53,6 +60,15 @@ export class LeaseRequests {
     }
     const error = this.#machine.shards.leases.checkSettled(id);
     if (error !== undefined) return refused(error);
+    versions.author = leaseAuthor(id, request.header?.username);
+    yield* this.#deleteKeys(id);
+    leases.revoke(id);
+    return ok({ kind: "leaseRevoke", response: { header: undefined } });
+  }
+
+  /** @yields between batches of keys */
+  *#deleteKeys(id: bigint): Work<void> {
+    const { leases, versions } = this.#keyspace;
     let count = 0;
     for (const key of leases.keysOf(id)) {
       if (++count % keysPerStep === 0) yield;
@@ -65,8 +81,6 @@ export class LeaseRequests {
       const isFree = !this.#machine.across.isHeld(key);
       if (history !== undefined && isFree) deleteKey(this.#keyspace, history);
     }
-    leases.revoke(id);
-    return ok({ kind: "leaseRevoke", response: { header: undefined } });
   }
 
   #grant(request: etcd.LeaseGrantRequest, index: number): Result<Answer, ClusterError> {

@@ -9,13 +9,10 @@ import { createAcross } from "./cross-cluster/create-across.ts";
 import type { CrossClusterState, ExternalKeys } from "./cross-cluster/cross-cluster-state.ts";
 import {
   Alarms,
-  checkPut,
   checkRevision,
   type ClusterError,
   createRead,
   decodeState,
-  DeferredAnswer,
-  deleteInSteps,
   featureLevel,
   hashVersions,
   joinUnsaved,
@@ -26,12 +23,10 @@ import {
   Notes,
   nothingUnsaved,
   PageCache,
-  put as putKey,
   recordsOf,
   responseOf,
   SnapshotReads,
   StoredMap,
-  transact,
   Versions,
   Watches,
   type Answer,
@@ -44,15 +39,14 @@ import {
   type Watcher,
 } from "#cluster/mvcc";
 import { Auth } from "#cluster/auth";
+import { History, LogMoves } from "#cluster/history";
 import { Replicas } from "#cluster/replicas";
 import { ShardMachine } from "#cluster/shards";
 import { Tables } from "#cluster/tables";
-import { applyBatch } from "./bulk-writes.ts";
+import { ClientRequests } from "./client-requests.ts";
 import { ClusterIdentity } from "./cluster-identity.ts";
 import { Features } from "./features.ts";
-import { LeaseRequests } from "./lease-requests.ts";
 import { MachineStorage } from "./machine-storage.ts";
-import { answerAuth, answerOthers, compact } from "./other-requests.ts";
 import { ReservedIds } from "./reserved-ids.ts";
 import { ExternalWrites } from "./external-writes.ts";
 
@@ -97,7 +91,8 @@ export class KeyValueMachine {
   readonly reads: SnapshotReads;
   readonly storage: MachineStorage;
   readonly tables: Tables;
-  readonly #leasing: LeaseRequests;
+  readonly history: History;
+  readonly #clients: ClientRequests;
   readonly #versions: Versions;
   readonly #notes = new Notes();
   readonly #map: StoredMap;
@@ -128,7 +123,7 @@ export class KeyValueMachine {
     const keyspace = this.#keyspace;
     const shared = { store: this.#notes, keyspace, endRevision: () => this.#endRevision() };
     this.across = createAcross({ ...shared, machine: this, external: external?.(keyspace) });
-    this.#leasing = new LeaseRequests(keyspace, this);
+    this.#clients = new ClientRequests(keyspace, this);
     const host = {
       ...shared,
       refusalOf: (request: Partial<Request>) => this.#refusalOf(whole(request)),
@@ -139,11 +134,14 @@ export class KeyValueMachine {
       level,
       isExternal: this.#isExternal,
       wakeWatches: () => this.#watches.wakeAll(),
+      hasHistory: () => !this.history.isEmpty,
     };
     this.replicas = new Replicas(host, storage);
-    const { replicas, reads, across, auth } = this;
+    const { replicas, reads, across, auth, identity } = this;
+    this.history = new History({ ...host, committed, routes: replicas.routes, identity });
+    const logs = new LogMoves(this.history.logs);
     this.shards = new ShardMachine(
-      { ...host, replicas, reads, across, auth, appliedIndex: () => this.#appliedIndex },
+      { ...host, replicas, reads, across, auth, logs, appliedIndex: () => this.#appliedIndex },
       () => this.#watches,
     );
     const stores = [this.replicas.log.store.storage, this.#versions.storage];
@@ -185,6 +183,7 @@ export class KeyValueMachine {
     this.alarms.loaded();
     this.auth.loaded();
     this.tables.loaded();
+    this.history.logs.loaded();
     this.across.loaded();
     this.replicas.loaded();
     this.shards.loaded();
@@ -220,6 +219,7 @@ export class KeyValueMachine {
    */
   *applyBefore(request: etcd.InternalRaftRequest): Work<Result<Outcome, ClusterError>> {
     this.replicas.begin(request);
+    this.history.begin(request);
     const answer = yield* this.#answer(request);
     if (this.#watches.isPreparationDue) yield* this.#watches.prepare();
     if (!this.replicas.isEmpty) yield* this.replicas.capture();
@@ -270,13 +270,16 @@ export class KeyValueMachine {
 
   /** The size that counts toward the quota. */
   get sizeInUseBytes(): number {
-    return this.#versions.bytes + this.replicas.log.store.bytes + this.tables.indexes.bytes;
+    const { replicas, tables, history } = this;
+    return this.#versions.bytes + replicas.log.store.bytes + tables.indexes.bytes + history.bytes;
   }
 
   /** Bytes that the next checkpoint would write; used to decide when to make one. */
   get unsavedBytes(): number {
-    const otherBytes = (this.#savedMap?.unsavedBytes ?? 0) + this.tables.indexes.unsavedBytes;
-    return this.#versions.unsavedBytes + this.replicas.log.store.unsavedBytes + otherBytes;
+    const { replicas, tables, history } = this;
+    const stores = this.#versions.unsavedBytes + replicas.log.store.unsavedBytes;
+    const others = tables.indexes.unsavedBytes + history.unsavedBytes;
+    return stores + others + (this.#savedMap?.unsavedBytes ?? 0);
   }
 
   /** A first-level release would let it go stale, and an external etcd has no room for it. */
@@ -299,6 +302,7 @@ export class KeyValueMachine {
       this.outside.takeWrites(),
       this.replicas.takeWrites(isWhole),
       this.tables.indexes.takeWrites(),
+      this.history.logs.takeWrites(),
       this.#savedMap?.takeWrites() ?? nothingUnsaved,
     ];
     const writes = [
@@ -315,13 +319,16 @@ export class KeyValueMachine {
   /** Also while a shard move holds compacted versions. */
   get isClean(): boolean {
     const isKept = this.#versions.isClean || this.#versions.holdsCleaning();
-    return isKept && this.replicas.log.store.isClean && this.tables.indexes.isClean;
+    return isKept && this.#cleaned.every(({ isClean }) => isClean);
   }
 
   /** Removes compacted data, visiting at most `max` keys and versions. Returns false when done. */
   clean(max: number): boolean {
-    const { replicas, tables } = this;
-    return this.#versions.clean(max) || replicas.log.store.clean(max) || tables.indexes.clean(max);
+    return this.#versions.clean(max) || this.#cleaned.some((part) => part.clean(max));
+  }
+
+  get #cleaned(): readonly Pick<Versions, "isClean" | "clean">[] {
+    return [this.replicas.log.store, this.tables.indexes, this.history.logs];
   }
 
   #endRevision(): void {
@@ -343,43 +350,7 @@ export class KeyValueMachine {
     if (replicaCommand.length > 0) return yield* this.replicas.apply(replicaCommand);
     if (request.shardEntry !== undefined) return yield* this.shards.apply(request);
     if (request.tables !== undefined) return yield* this.tables.apply(request.tables);
-    return yield* this.#answerClient(request);
-  }
-
-  *#answerClient(request: Request): Work<Result<Answer, ClusterError>> {
-    const { deleteRange, txn, leaseRevoke, bulkBatch } = request;
-    if (deleteRange !== undefined) return ok(yield* this.#delete(deleteRange));
-    if (txn !== undefined) return yield* this.#transact(txn);
-    if (leaseRevoke !== undefined) return yield* this.#leasing.revoke(leaseRevoke.id, request);
-    const bulk = { keyspace: this.#keyspace, marks: this.shards.bulkMarks };
-    if (bulkBatch !== undefined) return yield* applyBatch(bulk, request);
-    const answer = this.#answerKeys(request) ?? this.#leasing.answer(request, this.#appliedIndex);
-    return answer ?? answerOthers(this, request) ?? answerAuth(this.auth, request);
-  }
-
-  #answerKeys(request: etcd.InternalRaftRequest): Result<Answer, ClusterError> | undefined {
-    const { range, put, compaction } = request;
-    if (range !== undefined) {
-      const answer = this.range(range);
-      return answer.kind === "refused" ? answer : ok({ kind: "range", response: answer.value });
-    }
-    if (put !== undefined) {
-      const error = checkPut(this.#keyspace, put);
-      if (error !== undefined) return refused(error);
-      return ok({ kind: "put", response: putKey(this.#keyspace, put) });
-    }
-    return compaction === undefined ? undefined : compact(this.#versions, compaction);
-  }
-
-  *#delete(request: etcd.DeleteRangeRequest): Work<Answer> {
-    const encode = this.reads.deferred(yield* deleteInSteps(this.#keyspace, request));
-    return new DeferredAnswer({ kind: "deleteRange", wire: etcd.deleteRangeResponseWire, encode });
-  }
-
-  *#transact(request: etcd.TxnRequest): Work<Result<Answer, ClusterError>> {
-    const reply = yield* transact(this.#keyspace, request);
-    if (reply.kind === "refused") return reply;
-    const encode = this.reads.deferred(reply.value);
-    return ok(new DeferredAnswer({ kind: "txn", wire: etcd.txnResponseWire, encode }));
+    if (request.history !== undefined) return yield* this.history.apply(request.history);
+    return yield* this.#clients.answer(request);
   }
 }

@@ -8,7 +8,7 @@ import type { CrossClusterState } from "./cross-cluster/cross-cluster-state.ts";
 import type { ExternalWrites } from "./external-writes.ts";
 import type { ReservedIds } from "./reserved-ids.ts";
 
-interface Parts {
+export interface OtherParts {
   readonly identity: ClusterIdentity;
   readonly alarms: Alarms;
   readonly ids: ReservedIds;
@@ -18,7 +18,7 @@ interface Parts {
 
 /** Returns undefined for a request of another kind. */
 export function answerOthers(
-  parts: Parts,
+  parts: OtherParts,
   request: etcd.InternalRaftRequest,
 ): Result<Answer, ClusterError> | undefined {
   const { alarm, outsideWrites, reserveIds, chainHeight, changeGrant, skipBlocks } = request;

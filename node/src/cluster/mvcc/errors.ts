@@ -256,6 +256,13 @@ const refusals = {
   TABLE_MISFIT: refusal(invalidArgument, "table: the value does not fit a strict table"),
   TABLES_TOO_MANY: refusal(resourceExhausted, "table: too many tables or indexes; drop some"),
 
+  HISTORY_INVALID: refusal(invalidArgument, "history: invalid request"),
+  HISTORY_NOT_FOUND: refusal(notFound, "history: no logged prefix holds this key"),
+  HISTORY_KEY_UNKNOWN: refusal(notFound, "history: the log has no entry of this key"),
+  HISTORY_OVERLAPS: refusal(failedPrecondition, "history: the prefix overlaps a logged one"),
+  HISTORY_SPLIT: refusal(failedPrecondition, "history: a logged prefix must be on one shard"),
+  HISTORY_TOO_SHORT: refusal(grpcStatus.outOfRange, "history: the log is too short"),
+
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),
   ID_COUNT_INVALID: refusal(invalidArgument, "invalid count of ids"),
   IDS_EXHAUSTED: refusal(resourceExhausted, "no ids are left"),

@@ -70,11 +70,13 @@ export { createSavedFilter } from "./saved-entries.ts";
 export { DeferredAnswer, SnapshotReads } from "./snapshot-reads.ts";
 export { sortInSteps } from "./sort-in-steps.ts";
 export { SortedEntries } from "./sorted-entries.ts";
+export { authorOf, leaseAuthor, type Author } from "./store/author.ts";
 export { StoredRecord } from "./stored-record.ts";
 export { rangeUnder, sortable, StoredMap } from "./stored-map/stored-map.ts";
 export {
   changeLogKeys,
   featureLevelKey,
+  historyLetter,
   keyspaceKeys,
   kindOfEntry,
   loadedRanges,

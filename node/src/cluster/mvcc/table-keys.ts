@@ -14,6 +14,7 @@ const letters = {
   note: "n",
   outside: "o",
   replica: "r",
+  history: "u",
   version: "v",
   secondary: "w",
   index: "x",
@@ -22,6 +23,9 @@ const versionLetter = letters.version.charCodeAt(0);
 
 /** Starts the key of each entry of a table's secondary index. */
 export const secondaryLetter: string = letters.secondary;
+
+/** Starts the key of each entry of a history log. */
+export const historyLetter: string = letters.history;
 
 export const versionKeyBytes: number = letterBytes + 12;
 
@@ -71,7 +75,7 @@ export const loadedRanges: readonly TableRange[] = [
   rangeOf("", letters.map),
   rangeOf(letters.note, letters.outside),
   rangeOf("p", letters.replica + letters.version),
-  rangeOf("s", letters.version),
+  rangeOf("s", letters.history),
 ];
 
 /** All entries but the index, which is derived from them. */
@@ -79,17 +83,25 @@ export const primaryRange: TableRange = rangeOf("", letters.index);
 
 export type TableEntryKind = keyof typeof letters | "featureLevel";
 
+const kinds = new Map<string, TableEntryKind>(
+  (
+    [
+      "version",
+      "index",
+      "secondary",
+      "history",
+      "note",
+      "map",
+      "longNote",
+      "outside",
+      "replica",
+    ] as const
+  ).map((kind) => [letters[kind], kind]),
+);
+
 export function kindOfEntry(key: Uint8Array): TableEntryKind | undefined {
   const letter = String.fromCharCode(key[0] ?? 0);
-  if (letter === letters.version) return "version";
-  if (letter === letters.index) return "index";
-  if (letter === letters.secondary) return "secondary";
-  if (letter === letters.note) return "note";
-  if (letter === letters.map) return "map";
-  if (letter === letters.longNote) return "longNote";
-  if (letter === letters.outside) return "outside";
-  if (letter === letters.replica) return "replica";
-  if (letter !== letters.state) return undefined;
+  if (letter !== letters.state) return kinds.get(letter);
   return key.length === letterBytes ? "state" : "featureLevel";
 }
 

@@ -6,6 +6,7 @@ import { assert, emptyBytes, passing, type Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { KeyHistory, type Version } from "./key-history.ts";
 import { isSingle, spanFromName, type KeyRange } from "./key-range.ts";
+import { authorOf, type Author } from "./store/author.ts";
 import { isLate } from "./store/late-versions.ts";
 import type { Entry } from "./pages/leaf.ts";
 import type { PageCache } from "./pages/page-cache.ts";
@@ -52,6 +53,10 @@ export class Versions {
   /** Undefined for revisions without gaps. Set it between revisions. */
   numbering: Numbering | undefined;
   observer: VersionObserver | undefined;
+  /** Hears of every added version after the observer, and reads `author`. */
+  recorder: VersionObserver["added"] | undefined;
+  /** Who makes the next writes. Each entry sets it anew, but only while there is a recorder. */
+  author: Author = authorOf("cluster");
   /** While true, compacted versions stay. */
   holdsCleaning: () => boolean = () => false;
   /** The last revision that purged or replaced compacted versions. Earlier ones have no hash. */
@@ -357,5 +362,6 @@ export class Versions {
       }
     }
     this.observer?.added(name, placed);
+    this.recorder?.(name, placed);
   }
 }

@@ -124,6 +124,8 @@ export const writeWire = message("pyralog.cluster.ForwardedWrite", {
   deleteRange: optional(5, etcd.deleteRangeRequestWire),
   txn: optional(6, etcd.txnRequestWire),
   views: repeated(7, keyViewWire),
+  /** From a shard: the user, for the history. */
+  user: string(8),
 });
 export type ForwardedWrite = MessageValue<typeof writeWire>;
 

@@ -5,7 +5,13 @@
 import { emptyBytes, equalBytes, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { etcd, message, safeUint64 } from "@pyralog/chain/codec";
 import { absent, winnerOf } from "#cluster/crdt";
-import { ClusterError, DeferredAnswer, type Answer, type MachineStore } from "#cluster/mvcc";
+import {
+  authorOf,
+  ClusterError,
+  DeferredAnswer,
+  type Answer,
+  type MachineStore,
+} from "#cluster/mvcc";
 import { newestOf } from "./change-log.ts";
 import { checkQuota } from "./check-batch.ts";
 import { forwardedResultWire, type ForwardedResult, type ForwardedWrite } from "./commands.ts";
@@ -85,6 +91,9 @@ function* carryOut(context: Context, { peer, write }: Forwarded): Work<Forwarded
     const error = checkQuota(replica, growthOf(context, { request, prefix: replica.key }));
     if (error !== undefined) return refusal(error);
   }
+  context.keyspace.versions.author = context.routes.shards.get(peer)
+    ? authorOf("client", { user: write.user })
+    : authorOf("peer", { source: peer });
   const answer = yield* context.answer(request);
   if (answer.kind === "refused") {
     // Another cluster's release may not know the code.

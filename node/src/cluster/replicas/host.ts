@@ -29,6 +29,8 @@ export interface Host {
   readonly endRevision: () => void;
   /** Whether a cross-cluster transaction locks, or may lock, a key of the range. */
   readonly lockOf: (range: KeyRange) => ClusterError | undefined;
+  /** Whether a prefix is logged. */
+  readonly hasHistory: () => boolean;
   /** Wakes all watches: their keys may now be served elsewhere. */
   readonly wakeWatches: () => void;
 }

@@ -11,6 +11,7 @@ import {
 import { etcd } from "@pyralog/chain/codec";
 import { absent, winnerOf } from "#cluster/crdt";
 import {
+  authorOf,
   ClusterError,
   noteKey,
   storedRules,
@@ -173,6 +174,8 @@ export class Replicas {
     if (write !== undefined) return ok(yield* applyForwarded(context, { peer, write }));
     if (command.increment !== undefined) return yield* increment(context, command.increment);
     if (command.changeSet !== undefined) return changeSet(context, command.changeSet);
+    const { versions } = context.keyspace;
+    versions.author = authorOf(peer === "" ? "cluster" : "peer", { source: peer });
     const wasFenced = this.routes.get(command.prefix)?.isFenced === true;
     const error = yield* this.#administer(command);
     const replica = this.routes.get(command.prefix);

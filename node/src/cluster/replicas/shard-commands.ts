@@ -118,6 +118,9 @@ function joinRoot(
   if (all.length > 0 || context.keyspace.versions.count({ from: "", to: endless }) > 0) {
     return new ClusterError("SHARD_INVALID", "a new shard must have no keys and no replicas");
   }
+  if (context.hasHistory()) {
+    return new ClusterError("SHARD_INVALID", "a new shard must have no history log");
+  }
   // The root took over the leases of a shard that it removed.
   const { leases } = context.keyspace;
   if (map.isUnified) for (const { id } of leases.leases()) leases.revoke(id);

@@ -1,6 +1,7 @@
 import type { Result, Work } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import type { Auth } from "#cluster/auth";
+import type { LogMoves } from "#cluster/history";
 import type { ClusterError, SnapshotReads } from "#cluster/mvcc";
 import type { Host, Replicas } from "#cluster/replicas";
 import type { ChainVote } from "./commit/messages.ts";
@@ -15,7 +16,8 @@ export type ShardTopic =
   | "users"
   | "bulk"
   | "crdt"
-  | "backup";
+  | "backup"
+  | "history";
 
 /** The services that the state machine provides to the parts. */
 export interface ShardHost extends Host {
@@ -25,6 +27,7 @@ export interface ShardHost extends Host {
   readonly auth: Pick<Auth, "isEnabled" | "revision" | "access">;
   /** The index of the entry that is being applied. */
   readonly appliedIndex: () => number;
+  readonly logs: LogMoves;
   /** The state of cross-cluster transactions. */
   readonly across: Pick<Host, "lockOf"> & {
     isVoting(id: bigint): boolean;

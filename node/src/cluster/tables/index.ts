@@ -20,5 +20,7 @@ export {
   type IndexPage,
   type IndexRead,
 } from "./index-read.ts";
+export { EntryStore } from "./entry-store.ts";
+export { PrefixMap } from "./prefix-map.ts";
 export { digestOf, Tables } from "./tables.ts";
 export { sortKeyOf } from "./index-entries.ts";

@@ -15,7 +15,7 @@ import type { Calls } from "./calls.ts";
 import { linkLimits } from "./limits.ts";
 import { LocalRevisions, viewsOf } from "./local-revisions.ts";
 import type { Call } from "./messages.ts";
-import { errorFrom, hasCode, transient, type Parts } from "./parts.ts";
+import { errorFrom, hasCode, transient, userOf, type Parts } from "./parts.ts";
 
 export interface Forwarding {
   readonly request: Partial<etcd.InternalRaftRequest>;
@@ -54,9 +54,10 @@ export class Forwarder {
     const sequence = session.next++;
     session.open.add(sequence);
     const [floor = sequence] = session.open;
-    const write = { session: session.id, sequence, floor, put, deleteRange, txn, views };
     const { clock, replicas } = this.#parts;
     const isShard = replicas.routes.shards.get(route.home.id) !== undefined;
+    const user = isShard ? userOf(request.header) : "";
+    const write = { session: session.id, sequence, floor, put, deleteRange, txn, views, user };
     const revisionFloor = isShard ? clock.floor : 0;
     const result = await this.#ask(forwarding, { write, revisionFloor }).finally(() => {
       session.open.delete(sequence);

@@ -40,6 +40,9 @@ export interface ReplicatorParts {
   readonly logRevisionsMax?: number | undefined;
 }
 
+/** A user whose permissions the log checks, or one that another shard has checked. */
+export type Asker = Partial<Pick<etcd.InternalRaftRequest, "header" | "forUser">>;
+
 const stepsPerTurn = 128;
 /** Transient refusals caused by a transaction across clusters or shards. */
 export const locked: readonly string[] = ["KEY_HELD", "KEY_LOCKED", "CHAIN_BEHIND"];
@@ -133,14 +136,14 @@ export class Parts {
   }
 
   /** @throws ClusterError */
-  command(command: Partial<Command>, header?: etcd.RequestHeader): Promise<Outcome> {
-    return this.#propose(commandWire.encode({ ...commandWire.empty(), ...command }), header);
+  command(command: Partial<Command>, asker?: Asker): Promise<Outcome> {
+    return this.#propose(commandWire.encode({ ...commandWire.empty(), ...command }), asker);
   }
 
   /** Separate, since a waiting function keeps its arguments: here a batch's many objects. */
-  async #propose(replicaCommand: Uint8Array, header?: etcd.RequestHeader): Promise<Outcome> {
+  async #propose(replicaCommand: Uint8Array, asker?: Asker): Promise<Outcome> {
     const stamps = { proposedAtMs: this.wallMs, revisionFloor: this.clock.entryFloor };
-    const answer = await this.member.propose({ replicaCommand, header, ...stamps });
+    const answer = await this.member.propose({ replicaCommand, ...asker, ...stamps });
     if (answer.kind === "refused") throw answer.error;
     return answer.value;
   }
@@ -190,6 +193,11 @@ export function errorFrom(refusal: {
 }): ClusterError {
   const code = clusterErrorCodes().find((one) => one === refusal.code) ?? "REPLICA_PEER_INVALID";
   return new ClusterError(code, refusal.detail.slice(0, 1024));
+}
+
+/** Empty without authentication. */
+export function userOf(header: etcd.RequestHeader | undefined): string {
+  return header?.username ?? "";
 }
 
 export function hasCode(error: unknown, codes: readonly string[]): boolean {

@@ -178,7 +178,7 @@ export class Replicator {
   }
 
   async #write(request: Request): Promise<Outcome> {
-    const { txn, deleteRange, compaction } = request;
+    const { compaction } = request;
     if (compaction !== undefined && this.sharding.reads.isCommon(compaction.revision)) {
       await this.#authorize(request);
       await this.sharding.reads.compact(Number(compaction.revision));
@@ -193,7 +193,7 @@ export class Replicator {
       if (!isSplit) throw error;
     }
     await this.#authorize(request);
-    return this.sharding.transactions.write({ txn, deleteRange });
+    return this.sharding.transactions.write(request);
   }
 
   #isSpanning({ txn, deleteRange }: Request): boolean {

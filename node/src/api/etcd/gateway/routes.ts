@@ -70,6 +70,16 @@ const services: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "shards/list": "List",
     "shards/progress": "Progress",
   },
+  "pyralog.cluster.v1.History": {
+    "history/enable": "Enable",
+    "history/list": "List",
+    "history/head": "Head",
+    "history/entries": "Entries",
+    "history/changes": "Changes",
+    "history/inclusion": "Inclusion",
+    "history/consistency": "Consistency",
+    "history/erase": "Erase",
+  },
   "v3lockpb.Lock": { "lock/lock": "Lock", "lock/unlock": "Unlock" },
   "v3electionpb.Election": {
     "election/campaign": "Campaign",

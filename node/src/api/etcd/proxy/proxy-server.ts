@@ -16,6 +16,7 @@ import { createGateway } from "../gateway/gateway.ts";
 import { authenticationOf } from "../guards.ts";
 import { etcdLimits } from "../limits.ts";
 import { statusOfLinkError } from "../services/discovery.ts";
+import { historyService } from "../services/history.ts";
 import { sqlRefused } from "../sql/service.ts";
 import { tableService } from "../tables/service.ts";
 import { checksOf, type Check } from "./checks.ts";
@@ -48,7 +49,10 @@ export function createProxyServer(options: ProxyServerOptions): EtcdServer {
     else if (ownServices.test(path)) methods[path] = checked(method, check ?? administered);
     else if (path.startsWith("/grpc.health.")) methods[path] = method;
     else if (path.startsWith(shardService)) methods[path] = checked(method, refuseShards);
-    else if (path.startsWith(tableService)) methods[path] = withoutTables(method);
+    else if (path.startsWith(tableService))
+      methods[path] = unsupported(method, "tables and indexes need");
+    else if (path.startsWith(historyService))
+      methods[path] = unsupported(method, "a history needs");
   }
   const gateway = createGateway(handler, { ...listener, isTls: !!listener.tls, hostNames });
   return new GrpcServer({
@@ -81,8 +85,8 @@ function checked(method: Method, check: Check | undefined): Method {
   };
 }
 
-function withoutTables(method: Method): Method {
-  const detail = "tables and indexes need the embedded engine, which sees every write";
+function unsupported(method: Method, subject: string): Method {
+  const detail = `${subject} the embedded engine, which sees every write`;
   const refuse = (): Promise<never> =>
     Promise.reject(new ClusterError("ENGINE_UNSUPPORTED", detail));
   return method.kind === "unary" ? { ...method, answer: refuse } : { ...method, serve: refuse };

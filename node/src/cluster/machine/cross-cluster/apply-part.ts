@@ -1,11 +1,23 @@
 /** Applies a part's writes once the chain has committed its transaction. */
 import { latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
-import { deleteKey, deleteRange, put, writtenRanges, type Keyspace } from "#cluster/mvcc";
+import {
+  authorOf,
+  deleteKey,
+  deleteRange,
+  leaseAuthor,
+  put,
+  writtenRanges,
+  type Keyspace,
+} from "#cluster/mvcc";
 
 /** The keys were locked since the vote, so its checks still hold, except for expired leases. */
-export function carryOut(keyspace: Keyspace, { success }: etcd.TxnRequest): void {
-  for (const { requestPut, requestDeleteRange } of success) {
+export function carryOut(
+  keyspace: Keyspace,
+  { id, txn }: { readonly id: bigint; readonly txn: etcd.TxnRequest },
+): void {
+  keyspace.versions.author = authorOf("transaction", { source: String(id) });
+  for (const { requestPut, requestDeleteRange } of txn.success) {
     if (requestDeleteRange !== undefined) deleteRange(keyspace, requestDeleteRange);
     if (requestPut === undefined) continue;
     if (hasLease(keyspace, requestPut)) put(keyspace, requestPut);
@@ -24,7 +36,12 @@ export function isWrittenSince(
 }
 
 /** If a locked key's lease expires, the key is deleted when it is unlocked. */
-export function deleteName(keyspace: Keyspace, name: string): void {
+export function deleteUnleased(keyspace: Keyspace, name: string): void {
+  keyspace.versions.author = leaseAuthor(keyspace.leases.leaseOf(name));
+  deleteName(keyspace, name);
+}
+
+function deleteName(keyspace: Keyspace, name: string): void {
   const history = keyspace.versions.history(name);
   if (history !== undefined && history.count > 0) deleteKey(keyspace, history);
 }

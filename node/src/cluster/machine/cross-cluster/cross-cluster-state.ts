@@ -16,7 +16,7 @@ import {
 } from "#cluster/mvcc";
 import { KeyLocks, type ChainHolds, type ChainVote } from "#cluster/shards";
 import { Backlog } from "./backlog.ts";
-import { carryOut, deleteName, isWrittenSince } from "./apply-part.ts";
+import { carryOut, deleteUnleased, isWrittenSince } from "./apply-part.ts";
 import { Grants } from "./grants.ts";
 import { doubtOf, isEncrypted, lockedRanges, unblocked, type InDoubt } from "./in-doubt.ts";
 import type { Evaluation } from "./check-part.ts";
@@ -260,7 +260,7 @@ export class CrossClusterState {
       this.#finish({ id: part.id, isCommitted: true });
     }
     for (const key of this.#keyspace.leases.keysLeft()) {
-      if (!this.isHeld(key)) deleteName(this.#keyspace, key);
+      if (!this.isHeld(key)) deleteUnleased(this.#keyspace, key);
     }
   }
 
@@ -349,7 +349,7 @@ export class CrossClusterState {
       const begun = { decision: decision.pending, stage: stage.committing, committingAt: revision };
       return this.#save({ ...accepted(this.#judge, prepared), ...begun });
     }
-    if (this.#external === undefined) carryOut(this.#keyspace, txn);
+    if (this.#external === undefined) carryOut(this.#keyspace, { id, txn });
     else this.#external.carryOut(txn);
     this.#remove(id);
   }

@@ -4,6 +4,7 @@
  * versions up to that revision, which become late versions of the merged store.
  */
 import { concatBytes } from "@pyralog/chain/base";
+import { homeOfEntry, isLogNote, logOfNote, revertedNote } from "#cluster/history";
 import {
   decodeState,
   encodeState,
@@ -31,6 +32,7 @@ const droppedNotes = ["shards/", "tables/index/"];
 /** Whether the merged table takes this entry of the root's. A load derives the map again. */
 export function isRootEntry(key: Uint8Array): boolean {
   const kind = kindOfEntry(key);
+  if (kind === "history" || isLogNote(key)) return false;
   if (kind === "note")
     return (
       !droppedNotes.some((folder) => noteFromKey(key).startsWith(folder)) &&
@@ -45,6 +47,8 @@ export class ShardShare {
   readonly #owned: readonly KeyRange[];
   readonly #leases = new Set<bigint>();
   readonly #endedLeases: bigint[] = [];
+  /** The homes of the history logs that the shard serves. */
+  readonly #logs = new Set<string>();
 
   constructor(parts: { readonly revision: number; readonly owned: readonly KeyRange[] }) {
     this.#revision = parts.revision;
@@ -60,9 +64,18 @@ export class ShardShare {
   of([key, value]: TableEntry): Uint8Array | undefined {
     const kind = kindOfEntry(key);
     if (kind === "version") return this.#ofBlock(value);
+    if (kind === "history") return this.#logs.has(homeOfEntry(key)) ? value : undefined;
+    if (isLogNote(key)) return this.#ofLog(value);
     const lease = leaseFromNoteKey(key);
     if (lease !== undefined) this.#leases.add(lease);
     return kind === "state" || lease !== undefined ? value : undefined;
+  }
+
+  #ofLog(note: Uint8Array): Uint8Array | undefined {
+    const { home, range } = logOfNote(note);
+    if (!this.#owned.some((one) => isInside(one, range.from))) return undefined;
+    this.#logs.add(home);
+    return revertedNote(note, this.#revision);
   }
 
   #ofBlock(block: Uint8Array): Uint8Array | undefined {
@@ -129,8 +142,9 @@ export class MergedTable {
     this.#gaps = [...this.#gaps, ...gaps.filter(({ before }) => before <= this.revision)];
   }
 
-  /** Takes a lease or a block of a shard's share, and returns the merged table's entry. */
+  /** Takes an entry of a shard's share, and returns the merged table's. */
   add([key, value]: TableEntry): TableEntry {
+    if (kindOfEntry(key) === "history" || isLogNote(key)) return [key, value];
     const lease = leaseFromNoteKey(key);
     if (lease === undefined)
       return [versionKey({ main: this.revision + 1, sub: this.#blocks++ }), value];

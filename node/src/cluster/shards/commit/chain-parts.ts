@@ -14,6 +14,7 @@ import {
 } from "@pyralog/chain/base";
 import { bytes, message, safeUint64, uint64, type etcd } from "@pyralog/chain/codec";
 import {
+  authorOf,
   ClusterError,
   endless,
   keyRange,
@@ -115,6 +116,7 @@ export class ApplyPart extends ChainPart {
     const { id, holds } = this;
     const { revision } = decision;
     const isRestored = this.#isRestored({ from: "", to: endless });
+    this.host.keyspace.versions.author = authorOf("transaction", { source: String(id) });
     if (isRestored || holds.get(id) !== undefined) yield* super.commit(decision);
     if (isRestored && this.host.keyspace.versions.hasChanges) holds.keepMadeUp({ id, revision });
     if (isRestored && holds.get(id) === undefined) {

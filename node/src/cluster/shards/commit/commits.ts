@@ -2,6 +2,7 @@
 import { emptyBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import { CodecError, type etcd } from "@pyralog/chain/codec";
 import {
+  authorOf,
   ClusterError,
   endless,
   storedRules,
@@ -240,7 +241,7 @@ export class Commits implements ShardPart {
       verdict: verdict.value.slice(),
     };
     for (const { reservation } of votes) this.decisions.commit({ id, reservation }, decision);
-    yield* this.#commit(part, decision);
+    yield* this.#commit(part, { decision, user: body.user });
     return ok(decision);
   }
 
@@ -274,7 +275,9 @@ export class Commits implements ShardPart {
     const prepared = this.prepared.get(reservation);
     if (prepared === undefined) return;
     if (decision !== undefined) {
-      yield* this.#commit(this.#opened.get(prepared) ?? this.open(prepared.prepare.part), decision);
+      const { part: body } = prepared.prepare;
+      const part = this.#opened.get(prepared) ?? this.open(body);
+      yield* this.#commit(part, { decision, user: body.user });
     } else if (isLost)
       this.prepared.keepLost(prepared.prepare.decider, { ...prepared, lostAtMs: this.#nowMs });
     this.prepared.remove(prepared);
@@ -282,7 +285,8 @@ export class Commits implements ShardPart {
     this.#host.reservations.end(reservation);
   }
 
-  *#commit(part: Part, decision: Decision): Work<void> {
+  *#commit(part: Part, { decision, user }: { decision: Decision; user: string }): Work<void> {
+    this.#host.keyspace.versions.author = authorOf("client", { user });
     yield* part.commit(decision);
     if (!this.#host.replicas.isEmpty) yield* this.#host.replicas.capture();
     this.#host.endRevision();

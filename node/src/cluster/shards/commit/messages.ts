@@ -20,6 +20,8 @@ export const partBodyWire = message("pyralog.shards.PartBody", {
   /** A `partKind`. */
   kind: uint32(1),
   body: bytes(2),
+  /** Who has asked for the writes, for the history. */
+  user: string(3),
 });
 export type PartBody = MessageValue<typeof partBodyWire>;
 

@@ -1,6 +1,13 @@
 /** Deletes one shard's keys of a lease, and the lease, at the revision of all its shards. */
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
-import { ClusterError, keysPerStep, sharingOf, storedRules, type KeyRange } from "#cluster/mvcc";
+import {
+  ClusterError,
+  keysPerStep,
+  leaseAuthor,
+  sharingOf,
+  storedRules,
+  type KeyRange,
+} from "#cluster/mvcc";
 import type { Decision } from "../commit/messages.ts";
 import { leaseLock, type Locks, type Part } from "../commit/part.ts";
 import type { ShardHost } from "../shard-part.ts";
@@ -67,6 +74,7 @@ export class RevokePart implements Part {
     const { id } = this.#lease;
     if (!this.#isHeld) return;
     const { runs } = revokeVoteWire.decode(verdict, storedRules);
+    keyspace.versions.author = leaseAuthor(id, keyspace.versions.author.user);
     let used = 0;
     // A move of other keys may have split or joined this shard's ranges since the vote.
     for (const range of this.#ranges()) {

@@ -17,6 +17,8 @@ interface Given {
   readonly routes: Routes;
   /** The writes of each key during a sample. */
   readonly written: ReadonlyMap<string, number>;
+  /** The prefixes with a history, each of which moves whole with its log. */
+  readonly logs: readonly { readonly range: KeyRange; readonly bytes: number }[];
 }
 
 type Sums = Record<"keys" | "bytes" | "writes", number>;
@@ -27,17 +29,23 @@ type Sums = Record<"keys" | "bytes" | "writes", number>;
  * @yields between batches of keys
  */
 export function* measureRanges(given: Given): Work<readonly etcd.RangeLoad[]> {
-  const { routes } = given;
+  const { routes, logs } = given;
   const { shards } = routes;
   const fixed = [rootRange, ...routes.all.map(({ range }) => range)];
   const assigned = shards.state.map.assignments.map(({ prefix }) =>
     rangeOfPrefix(latin1FromBytes(prefix)),
   );
+  const logged = logs.map(({ range }) => range);
+  const isLogged = ({ from, to }: KeyRange): boolean =>
+    logged.some((log) => log.from <= from && to <= log.to);
+  const bounds = [...[...fixed, ...assigned].filter((one) => !isLogged(one)), ...logged];
   const cutter = new Cutter(given);
   for (const { range, shard } of shards.piecesOf({ from: "", to: endless })) {
     if (shard.id !== shards.state.self) continue;
-    for (const part of cutAt(range, [...fixed, ...assigned])) {
-      yield* cutter.cutUp(part, !fixed.some((one) => isOverlapping(one, part)));
+    for (const part of cutAt(range, bounds)) {
+      const log = logs.find((one) => isOverlapping(one.range, part));
+      const isMovable = !fixed.some((one) => isOverlapping(one, log?.range ?? part));
+      yield* cutter.cutUp(part, { isMovable, logBytes: log?.bytes });
     }
   }
   return cutter.loads;
@@ -63,6 +71,7 @@ class Cutter {
   /** What is left of the range that is being cut. */
   #rest: KeyRange = { from: "", to: "" };
   #isMovable = false;
+  #isWhole = false;
   #lastKey = "";
   #directoryEnd: string | undefined;
 
@@ -77,7 +86,12 @@ class Cutter {
   }
 
   /** @yields between batches of keys */
-  *cutUp(range: KeyRange, isMovable: boolean): Work<void> {
+  *cutUp(
+    range: KeyRange,
+    { isMovable, logBytes }: { isMovable: boolean; logBytes: number | undefined },
+  ): Work<void> {
+    this.#isWhole = logBytes !== undefined;
+    this.#sums.bytes = logBytes ?? 0;
     this.#rest = range;
     this.#isMovable = isMovable;
     this.#directoryEnd = undefined;
@@ -119,6 +133,7 @@ class Cutter {
 
   #cut(at: string): void {
     const { from, to } = this.#rest;
+    if (this.#isWhole) return;
     if (from < at && at < to && at.length <= replicaLimits.prefixBytesMax) this.#close(at);
   }
 

@@ -14,6 +14,7 @@ import {
   type MessageValue,
 } from "@pyralog/chain/codec";
 import { leaseRecordWire } from "../leases/messages.ts";
+import { logPieceWire, logPositionWire } from "#cluster/history";
 import { rangeGapWire, revisionFloorWire } from "#cluster/replicas";
 
 /**
@@ -25,11 +26,13 @@ export const cursorWire = message("pyralog.cluster.MoveCursor", {
   key: bytes(2),
   main: safeUint64(3),
   sub: uint32(4),
+  /** The copied part of each history log. */
+  logs: repeated(5, logPositionWire),
 });
 export type Cursor = MessageValue<typeof cursorWire>;
 
 export function isSameCursor(one: Cursor, other: Cursor): boolean {
-  return one.main === other.main && one.sub === other.sub && equalBytes(one.key, other.key);
+  return equalBytes(cursorWire.encode(one), cursorWire.encode(other));
 }
 
 /** The limits of the source's history, which the target adopts. */
@@ -63,6 +66,7 @@ export const versionBatchWire = message("pyralog.cluster.MovedVersions", {
   leases: repeated(20, leaseRecordWire),
   /** In the last batch: the marks of the source's bulk clients. */
   bulkMarks: bytes(21),
+  logs: repeated(22, logPieceWire),
 });
 export type VersionBatch = MessageValue<typeof versionBatchWire>;
 

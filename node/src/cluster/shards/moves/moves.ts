@@ -115,7 +115,9 @@ export class Moves implements ShardPart {
 
   /** `written` counts the writes of each key during a sample. */
   measure(written: ReadonlyMap<string, number>): Work<readonly etcd.RangeLoad[]> {
-    return measureRanges({ versions: this.#versions, routes: this.#host.replicas.routes, written });
+    const { replicas, logs } = this.#host;
+    const { routes } = replicas;
+    return measureRanges({ versions: this.#versions, routes, written, logs: logs.prefixes });
   }
 
   /**
@@ -130,10 +132,14 @@ export class Moves implements ShardPart {
     const stableRevision = this.#stableIn(range);
     const read = yield* readVersions(this.#versions, { ...transfer, range, from, stableRevision });
     const keys = this.#versions.count(range);
-    const isLast = isReleased && read.isCaughtUp;
+    const logs = this.#host.logs.read(range, from.logs);
+    const isCaughtUp = read.isCaughtUp && logs.isCaughtUp;
+    const isLast = isReleased && isCaughtUp;
     const leases = this.#neighbours.leases.recordsFor(range, read.versions);
     const bulkMarks = isLast ? this.#neighbours.marks.encode() : emptyBytes;
-    return { ...read, from, history, keys, isLast, leases, bulkMarks };
+    const copied = { versions: read.versions, logs: logs.pieces, leases, bulkMarks };
+    const next = { ...read.next, logs: logs.next };
+    return { ...copied, from, next, history, keys, isCaughtUp, isLast };
   }
 
   /** @yields between batches of versions */
@@ -227,13 +233,15 @@ export class Moves implements ShardPart {
       if (index % keysPerStep === 0) yield;
     }
     this.#host.endRevision();
+    this.#host.logs.receive(batch.logs, transfer.number);
     if (batch.isLast) this.#neighbours.marks.merge(batch.bulkMarks);
     const copied = { ...transfer, cursor, history, keys, bytes };
     this.#save({ transfer: copied });
-    return batch.isLast ? this.#serve(copied) : undefined;
+    return batch.isLast ? this.#serve(copied, { isWhole: true }) : undefined;
   }
 
-  #serve(transfer: Transfer): undefined {
+  #serve(transfer: Transfer, copy: { readonly isWhole: boolean }): undefined {
+    this.#host.logs.serve(rangeFromSpan(transfer.span), copy);
     const { compactRevision, ownUntil, ownBorders, floors } = transfer.history;
     // A restore to a revision stops at the first entry that reaches it.
     this.#versions.skipTo(this.#versions.next);
@@ -279,7 +287,8 @@ export class Moves implements ShardPart {
 
   /** The move's other shard is lost, so this one serves what it has. */
   #takeOver(transfer: Transfer): undefined {
-    if (!transfer.isSource) return transfer.bytes === 0 ? undefined : this.#serve(transfer);
+    const isEmpty = transfer.bytes === 0 && transfer.cursor.logs.length === 0;
+    if (!transfer.isSource) return isEmpty ? undefined : this.#serve(transfer, { isWhole: false });
     const failure = "one of the move's shards was given up as lost";
     this.#host.replicas.changeShard({ isHandedOver: false, isPaused: false, failure });
     this.#host.wakeWatches();
@@ -311,6 +320,7 @@ export class Moves implements ShardPart {
       .piecesOf(rangeFromSpan(span))
       .filter(({ shard }) => !isWhole || shard.id !== this.#shards.state.self)
       .map(({ range }) => spanFromRange(range));
+    for (const piece of dropped) this.#host.logs.drop(rangeFromSpan(piece));
     this.#save({ transfer: undefined, purges: [...this.#state.purges, ...dropped] });
   }
 
@@ -323,16 +333,18 @@ export class Moves implements ShardPart {
     const compactRevision = Math.max(0, this.#versions.compactRevision);
     // The pass by revisions would miss writes that arrive below the compacted revision.
     const inDoubt = baseRevision < compactRevision ? this.#host.lockOf(range) : undefined;
+    const split = given.isSource ? this.#host.logs.checkWhole(range) : undefined;
     const error =
       detail === undefined
-        ? (this.#shards.checkReceived([range]) ?? inDoubt)
+        ? (this.#shards.checkReceived([range]) ?? split ?? inDoubt)
         : new ClusterError("REPLICA_CONFLICT", detail);
     if (error !== undefined) this.#host.replicas.changeShard({ failure: error.message });
-    const { purges } = this.#state;
+    // A shard that was restored from before the range left it still has those keys.
+    const stale = given.isSource || error !== undefined ? [] : [given.span];
+    for (const span of stale) this.#host.logs.drop(rangeFromSpan(span));
     this.#save({
       transfer: { ...transferWire.empty(), ...given, baseRevision, compactRevision },
-      // A shard that was restored from before the range left it still has those keys.
-      purges: given.isSource || error !== undefined ? purges : [...purges, given.span],
+      purges: [...this.#state.purges, ...stale],
     });
   }
 

@@ -106,5 +106,5 @@ function* readChanges(batch: Batch, asked: Asked): Work<Cursor | undefined> {
 }
 
 function changesFrom(main: number): Cursor {
-  return { isCatchingUp: true, key: emptyBytes, main, sub: 0 };
+  return { isCatchingUp: true, key: emptyBytes, main, sub: 0, logs: [] };
 }

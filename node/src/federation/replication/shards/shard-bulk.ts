@@ -4,7 +4,7 @@
  * then carries this node's word that there is no gap.
  */
 import { assert, latin1FromBytes, type Work } from "@pyralog/chain/base";
-import { bool, etcd, message, optional, uint64 } from "@pyralog/chain/codec";
+import { bool, etcd, message, optional, string, uint64 } from "@pyralog/chain/codec";
 import { ClusterError, nameFromSpan, storedRules, type Outcome } from "#cluster/mvcc";
 import {
   bulkLimits,
@@ -14,7 +14,7 @@ import {
   sharedLeaseLimits,
   type BulkMark,
 } from "#cluster/shards";
-import { hasCode } from "../parts.ts";
+import { hasCode, userOf } from "../parts.ts";
 import type { Plan } from "./commit/attempt.ts";
 import type { Transactions } from "./commit/transactions.ts";
 import type { ShardLinks } from "./shard-links.ts";
@@ -46,6 +46,7 @@ const callWire = message("pyralog.shards.BulkCall", {
   isNextBatch: bool(2),
   /** Without a batch: whose mark is wanted. */
   client: uint64(3),
+  user: string(4),
 });
 
 export class ShardBulk {
@@ -58,9 +59,9 @@ export class ShardBulk {
     this.#links = links;
     this.#transactions = transactions;
     links.handle("bulk", async (body) => {
-      const { bulkBatch, isNextBatch, client } = callWire.decode(body, storedRules);
+      const { bulkBatch, isNextBatch, client, user } = callWire.decode(body, storedRules);
       if (bulkBatch === undefined) return markWire.encode(await this.#markHere(client));
-      const revision = await this.#writeHere({ bulkBatch, isNextBatch });
+      const revision = await this.#writeHere({ bulkBatch, isNextBatch, forUser: user });
       return markWire.encode({ ...markWire.empty(), revision });
     });
   }
@@ -142,7 +143,7 @@ export class ShardBulk {
       if (isHere) return this.#writeHere({ bulkBatch, isNextBatch, header });
       if (owner === undefined) return this.#commit(sending);
       try {
-        const body = callWire.encode({ bulkBatch, isNextBatch, client: 0n });
+        const body = callWire.encode({ bulkBatch, isNextBatch, client: 0n, user: userOf(header) });
         const value = await links.call(owner, { topic: "bulk", body, endMs, isRepeatable: true });
         return markWire.decode(value).revision;
       } catch (error) {
@@ -182,7 +183,7 @@ export class ShardBulk {
   }
 
   /** @yields between puts */
-  *#plan({ bulkBatch, isNextBatch }: Sending): Work<Plan> {
+  *#plan({ bulkBatch, isNextBatch, header }: Sending): Work<Plan> {
     const { client, sequence, puts } = bulkBatch;
     const byShard = new Map<string, number[]>();
     for (const [sub, { key }] of puts.entries()) {
@@ -194,7 +195,7 @@ export class ShardBulk {
     const bodies = [...byShard].map(([shard, subs]) => {
       const batch = { client, sequence, puts: subs.flatMap((sub) => puts[sub] ?? []) };
       const body = bulkPartWire.encode({ batch, subs, isNextBatch });
-      return [shard, { kind: partKind.bulkBatch, body }] as const;
+      return [shard, { kind: partKind.bulkBatch, body, user: userOf(header) }] as const;
     });
     return { parts: new Map(bodies) };
   }

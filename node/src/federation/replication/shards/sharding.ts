@@ -38,6 +38,7 @@ import { Mover } from "./moves/mover.ts";
 import { ShardReads } from "./reads/shard-reads.ts";
 import { callShard, RootShard } from "./root-shard.ts";
 import { ShardBulk } from "./shard-bulk.ts";
+import { ShardHistory } from "./shard-history.ts";
 import { ShardLinks } from "./shard-links.ts";
 import { ShardUsers } from "./shard-users.ts";
 
@@ -52,6 +53,7 @@ export class Sharding {
   readonly leases: ShardLeases;
   readonly users: ShardUsers;
   readonly bulk: ShardBulk;
+  readonly history: ShardHistory;
   readonly #parts: Parts;
   readonly #calls: Calls;
   readonly #local: LocalShard;
@@ -71,6 +73,7 @@ export class Sharding {
     this.leases = new ShardLeases({ links: this.links, transactions: this.transactions });
     this.users = new ShardUsers(this.links, () => this.syncAll());
     this.bulk = new ShardBulk(this.links, this.transactions);
+    this.history = new ShardHistory(this.links);
     this.#root = new RootShard({ ...given, local: this.#local });
     this.#mover = new Mover(this.links, { local: this.#local, leases: this.leases });
     this.#moves = new MoveRequests({

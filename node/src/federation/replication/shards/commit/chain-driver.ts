@@ -181,6 +181,7 @@ export class ChainDriver {
     const partOf = (body: Uint8Array) => ({
       kind,
       body: chainPartWire.encode({ id, heldAt, txn: body }),
+      user: "",
     });
     const given = { links: this.#links, coordinator: this.#coordinator };
     // The root's log orders a hold before the vote, whichever leader asks for it.

@@ -3,7 +3,7 @@ import { emptyBytes, type Work } from "@pyralog/chain/base";
 import { etcd, type Message } from "@pyralog/chain/codec";
 import { ClusterError, DeferredAnswer, storedRules, type Outcome } from "#cluster/mvcc";
 import { commitLimits, partKind, reservationEnded } from "#cluster/shards";
-import { hasCode } from "../../parts.ts";
+import { hasCode, userOf } from "../../parts.ts";
 import type { ShardLinks } from "../shard-links.ts";
 import { call } from "./ask.ts";
 import { ChainDriver, type Leases } from "./chain-driver.ts";
@@ -41,13 +41,13 @@ export class Transactions {
   }
 
   /** A transaction or a deletion, whose permissions the caller has checked. @throws ClusterError */
-  async write({ txn, deleteRange }: Request): Promise<Outcome> {
+  async write({ txn, deleteRange, header }: Request): Promise<Outcome> {
     const success = [{ ...etcd.requestOpWire.empty(), requestDeleteRange: deleteRange }];
     const whole = txn ?? { compare: [], success, failure: [] };
     const given = { links: this.#links, coordinator: this.coordinator };
     const { response, revision } = await commitTxn(given, {
       txn: whole,
-      partOf: (body) => ({ kind: partKind.txn, body }),
+      partOf: (body) => ({ kind: partKind.txn, body, user: userOf(header) }),
     });
     const deleted = response.responses[0]?.responseDeleteRange;
     const answer =

@@ -28,7 +28,7 @@ export async function attach(
   asked: AttachBody,
 ): Promise<readonly LeaseRecord[]> {
   const { home, guest } = asked;
-  const part = { kind: partKind.attachLeases, body: attachPartWire.encode(asked) };
+  const part = { kind: partKind.attachLeases, body: attachPartWire.encode(asked), user: "" };
   const parts = new Map([home, guest].map((shard) => [shard, part]));
   const plan = { parts, decider: home, needsResponse: (shard: string) => shard === guest };
   try {
@@ -47,7 +47,7 @@ export async function revokeShared(
   { links, transactions: { coordinator } }: LeaseParts,
   { lease, user }: { readonly lease: LeaseRecord; readonly user: string },
 ): Promise<number> {
-  const part = { kind: partKind.revokeLease, body: revokePartWire.encode({ lease, user }) };
+  const part = { kind: partKind.revokeLease, body: revokePartWire.encode({ lease, user }), user };
   const { decision } = await coordinator.run(() => {
     const shards = [lease.home, ...lease.guests].filter((id) => links.shards.get(id));
     return Promise.resolve({ parts: new Map(shards.map((id) => [id, part])), decider: lease.home });
@@ -61,7 +61,11 @@ export async function grantChosen(
   { id, ttl }: etcd.LeaseGrantRequest,
 ): Promise<void> {
   const { self: home } = links.shards.state;
-  const part = { kind: partKind.grantLease, body: grantPartWire.encode({ home, id, ttl }) };
+  const part = {
+    user: "",
+    kind: partKind.grantLease,
+    body: grantPartWire.encode({ home, id, ttl }),
+  };
   const silent = new Set<string>();
   const probe = async (shard: etcd.Shard): Promise<void> => {
     const endMs = links.parts.monotonicMs + sharedLeaseLimits.askMsMax;

@@ -181,10 +181,12 @@ export class Mover {
   }
 
   /** Refuses before the quota is reached, since its alarm would stop the shard's own writes. */
-  #checkRoom({ versions, isLast }: VersionBatch): void {
+  #checkRoom({ versions, logs, isLast }: VersionBatch): void {
     const { member } = this.#parts;
     const { alarms, sizeInUseBytes } = member.machine;
-    const bytes = versions.reduce((sum, { record }) => sum + record.length, 0);
+    const logged = logs.flatMap(({ entries }) => entries).flatMap((one) => [one.leaf, one.opening]);
+    const copied = [...versions.map(({ record }) => record), ...logged];
+    const bytes = copied.reduce((sum, { length }) => sum + length, 0);
     const quota = Number(member.status().quotaBytes);
     const isFull = alarms.raised(alarmType.noSpace).length > 0;
     if (!isFull && (isLast || sizeInUseBytes + bytes < moveLimits.quotaPercent * (quota / 100)))

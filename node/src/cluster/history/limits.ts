@@ -1,0 +1,10 @@
+export const historyLimits = {
+  /** On one shard. */
+  logsMax: 256,
+  prefixBytesMax: 1024,
+  /** One page of a read, and one batch of an import, an erasure or a move. */
+  pageEntriesMax: 256,
+  pageBytesMax: 256 * 1024,
+  /** Unfinished erasures of one log. */
+  erasuresMax: 64,
+} as const;
