@@ -268,7 +268,7 @@ describe("a transaction across shards", () => {
   it(
     "is not decided by a shard that has yet to hear of a participant",
     threeShards(async ({ c2 }) => {
-      const part = { kind: partKind.txn, body: new Uint8Array() };
+      const part = { kind: partKind.txn, body: new Uint8Array(), user: "" };
       const decide = { id: 1, part, votes: [{ reservation: 5_127, vote: new Uint8Array() }] };
       const asked = ask(c2.replicator.sharding.links, { shard: "id-c2", command: { decide } });
       await assert.rejects(asked, { code: "REPLICA_MOVING" });
