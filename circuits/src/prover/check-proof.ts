@@ -1,7 +1,7 @@
 /** Verifies a new proof with noble, which shares no code with either prover. */
 import { bn254 } from "@noble/curves/bn254.js";
 import { fromBigEndian } from "@pyralog/chain/base";
-import type { KeyHeader } from "./key-header.ts";
+import type { KeyHeader } from "./wasm/key-points.ts";
 import { fieldBytes } from "./sections.ts";
 
 const { Fp, Fp12 } = bn254.fields;

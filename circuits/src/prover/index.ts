@@ -3,17 +3,20 @@
  * too large to ship: a development key is generated at first use, and a ceremony's key is loaded
  * from a file or URL. Both are cached per user. STARKs are made the same way, and need no key.
  */
+import { join } from "node:path";
 import { concatBytes } from "@pyralog/chain/base";
 import type { StarkInput } from "@pyralog/circuits/accounts";
 import { faultOf, type JoinSplit } from "@pyralog/circuits/notes";
 import type { CompiledFiles, PreparedKey } from "./child-messages.ts";
 import { readSources } from "./circuit-sources.ts";
 import { joinSplit, labelOf, type Circuit, type CircuitInput } from "./circuit.ts";
+import { KeyCache } from "./key-cache.ts";
 import { developmentEntryOf, entryOf } from "./manifest.ts";
 import type { Proved } from "./prove-input.ts";
 import { ProverError } from "./prover-error.ts";
 import type { KeyReference } from "./proving-files.ts";
 import { runProver, type CircuitText, type ProverOptions } from "./run-prover.ts";
+import { readProverSettings } from "./settings.ts";
 import { inputOf } from "./witness-input.ts";
 
 export type { Circuit, CustomCircuit } from "./circuit.ts";
@@ -75,6 +78,28 @@ export async function compileCached(
   options: ProverOptions = {},
 ): Promise<CompiledFiles> {
   return runProver({ ...textOf(circuit), task: { kind: "compile" } }, options);
+}
+
+/**
+ * The two files with which a page proves private transfers, by the names that it asks for. They are
+ * built or loaded if they are not cached. @throws ProverError
+ */
+export async function prepareBrowserFiles(
+  options: ProverOptions = {},
+): Promise<ReadonlyMap<string, string>> {
+  const key = await prepareKey(joinSplit, options);
+  const { witness } = await compileCached(joinSplit, options);
+  return new Map([
+    [`${key.provingKey}.zkey`, key.path],
+    [`${witness.hash}.wasm`, witness.path],
+  ]);
+}
+
+/** The path of one of those files, if the user's cache has it. Nothing is built or loaded. */
+export async function findBrowserFile(name: string): Promise<string | undefined> {
+  const [, hash, extension] = /^([\da-f]{64})\.(zkey|wasm)$/.exec(name) ?? [];
+  const cache = new KeyCache([join(readProverSettings().cache, "proving-keys")], joinSplit.name);
+  return (await cache.find(extension === "wasm" ? "wasm" : "zkey", hash))?.path;
 }
 
 /** Proves a private transfer. @returns 256 bytes. @throws ProverError */

@@ -22,9 +22,14 @@ const abandonedMs = 600_000;
 
 export class KeyCache {
   readonly #folders: readonly string[];
+  readonly #label: string;
 
-  /** All folders are searched; new files go to the first that can be written. */
-  constructor(folders: readonly string[]) {
+  /**
+   * All folders are searched; new files go to the first that can be written.
+   * @param label only files whose label begins with it are found
+   */
+  constructor(folders: readonly string[], label = "") {
+    this.#label = label;
     this.#folders = folders;
   }
 
@@ -120,7 +125,8 @@ export class KeyCache {
     const paths: string[] = [];
     for (const folder of this.#folders) {
       const names = (await readdir(folder).catch(ifUnreadable)) ?? [];
-      paths.push(...names.filter((name) => name.endsWith(end)).map((name) => join(folder, name)));
+      const fitting = names.filter((name) => name.startsWith(this.#label) && name.endsWith(end));
+      paths.push(...fitting.map((name) => join(folder, name)));
     }
     return paths;
   }

@@ -1,42 +1,14 @@
 /** The start of a proving key: its sizes, and the points that a verifier needs too. */
 import { open } from "node:fs/promises";
-import { pointBytes, viewOf } from "./sections.ts";
+import { viewOf } from "./sections.ts";
+import { keyHeaderOf, type KeyHeader } from "./wasm/key-points.ts";
 
-/** Points are affine, little-endian and in Montgomery form. */
-export interface KeyHeader {
-  readonly signals: number;
-  readonly publicSignals: number;
-  readonly domain: number;
-  readonly alpha1: Uint8Array;
-  readonly beta1: Uint8Array;
-  readonly beta2: Uint8Array;
-  readonly gamma2: Uint8Array;
-  readonly delta1: Uint8Array;
-  readonly delta2: Uint8Array;
-  /** One more than there are public signals. */
-  readonly ic: readonly Uint8Array[];
-}
+export type { KeyHeader };
 
 export async function readKeyHeader(path: string): Promise<KeyHeader> {
   const header = await readSection(path, { id: 2 });
   const ic = await readSection(path, { id: 3 });
-  const view = viewOf(header);
-  let at = 84;
-  const next = (group: "G1" | "G2"): Uint8Array => header.slice(at, (at += pointBytes[group]));
-  return {
-    signals: view.getUint32(72, true),
-    publicSignals: view.getUint32(76, true),
-    domain: view.getUint32(80, true),
-    alpha1: next("G1"),
-    beta1: next("G1"),
-    beta2: next("G2"),
-    gamma2: next("G2"),
-    delta1: next("G1"),
-    delta2: next("G2"),
-    ic: Array.from({ length: ic.length / pointBytes.G1 }, (_, index) =>
-      ic.slice(index * pointBytes.G1, (index + 1) * pointBytes.G1),
-    ),
-  };
+  return keyHeaderOf(header, ic);
 }
 
 /**

@@ -25,3 +25,9 @@ export function readField(view: DataView, at: number): bigint {
   }
   return value;
 }
+
+/** Memory that threads can share, where there is any: a page has it only if it is isolated. */
+export function sharedBytes(length: number): Uint8Array {
+  const canShare = typeof SharedArrayBuffer === "function";
+  return new Uint8Array(canShare ? new SharedArrayBuffer(length) : new ArrayBuffer(length));
+}

@@ -1,26 +1,14 @@
 /** Runs jobs on worker threads, in the order given. Threads start when there is work for them. */
 import { Worker } from "node:worker_threads";
 import type { CircuitSources } from "./circuit-sources.ts";
-import type { QuotientJob } from "./wasm/quotient.ts";
-import type { WasmCurve } from "./wasm/wasm-group.ts";
+import type { CurveJob } from "./wasm/groth16.ts";
+import type { CurveProgram } from "./wasm/wasm-group.ts";
 
 export type Job =
   /** Leaves its results in `folder`. */
   | { readonly kind: "compile"; readonly sources: CircuitSources; readonly folder: string }
   | { readonly kind: "multiply"; readonly group: "G1" | "G2"; readonly scalars: readonly bigint[] }
-  | {
-      readonly kind: "sum";
-      readonly group: "G1" | "G2";
-      readonly points: Uint8Array;
-      readonly numbers: Uint8Array;
-    }
-  | ({ readonly kind: "quotient" } & QuotientJob);
-
-/** Threads share the compiled code, and each has its own memory. */
-export interface CurveProgram extends Pick<WasmCurve, "G1" | "G2"> {
-  readonly module: WebAssembly.Module;
-  readonly pages: number;
-}
+  | CurveJob;
 
 interface Task {
   readonly job: Job;

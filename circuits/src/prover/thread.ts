@@ -7,8 +7,8 @@ import { defined } from "@pyralog/chain/base";
 import { FixedBase } from "./wasm/fixed-base.ts";
 import { sumOfProducts } from "./wasm/point-sums.ts";
 import { quotientOf } from "./wasm/quotient.ts";
-import type { CurveProgram, Job } from "./thread-pool.ts";
-import type { WasmCurve } from "./wasm/wasm-group.ts";
+import type { Job } from "./thread-pool.ts";
+import { instantiate, type CurveProgram, type WasmCurve } from "./wasm/wasm-group.ts";
 
 const port = defined(parentPort ?? undefined, "this is a worker thread");
 const program: CurveProgram | undefined = workerData;
@@ -25,7 +25,10 @@ async function run(job: Job): Promise<Uint8Array> {
       return new Uint8Array();
     }
     case "multiply":
-      return (tables[job.group] ??= new FixedBase(instantiate(), job.group)).multiply(job.scalars);
+      return (tables[job.group] ??= new FixedBase(
+        instantiate(defined(program, "the pool has a curve")),
+        job.group,
+      )).multiply(job.scalars);
     case "sum":
       return sumOfProducts(shared(), job);
     case "quotient":
@@ -36,22 +39,5 @@ async function run(job: Job): Promise<Uint8Array> {
 let curve: WasmCurve | undefined;
 
 function shared(): WasmCurve {
-  return (curve ??= instantiate());
-}
-
-function instantiate(): WasmCurve {
-  const { module, pages, G1, G2 } = defined(program, "the pool has a curve");
-  const memory = new WebAssembly.Memory({ initial: pages });
-  const tm: WasmCurve["tm"] = {
-    memory,
-    instance: new WebAssembly.Instance(module, { env: { memory } }),
-    u8: new Uint8Array(memory.buffer),
-    u32: new Uint32Array(memory.buffer),
-    alloc(bytes) {
-      const at = Math.ceil((tm.u32[0] ?? 0) / 8) * 8;
-      tm.u32[0] = at + bytes;
-      return at;
-    },
-  };
-  return { tm, G1, G2 };
+  return (curve ??= instantiate(defined(program, "the pool has a curve")));
 }

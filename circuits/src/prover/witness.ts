@@ -3,7 +3,7 @@ import { assert, defined } from "@pyralog/chain/base";
 import type { CircuitInput } from "./circuit.ts";
 import { modulo } from "./field-arithmetic.ts";
 import { ProverError } from "./prover-error.ts";
-import { fieldBytes, viewOf } from "./sections.ts";
+import { fieldBytes, sharedBytes, viewOf } from "./sections.ts";
 
 type Call = (...args: readonly number[]) => number;
 
@@ -35,7 +35,7 @@ export function calculateWitness(program: WebAssembly.Module, input: CircuitInpu
   assert(given === exported("getInputSize")(), "every input of the circuit is given");
   const [select, read] = [exported("getWitness"), exported("readSharedRWMemory")];
   const signals = exported("getWitnessSize")();
-  const witness = new Uint8Array(new SharedArrayBuffer(signals * fieldBytes));
+  const witness = sharedBytes(signals * fieldBytes);
   const view = viewOf(witness);
   for (let signal = 0; signal < signals; signal++) {
     select(signal);

@@ -1,7 +1,7 @@
 /** What a call needs of its caller. The CLI's `Context` is one, and `contextOf` makes another. */
 import { fetchChain, type Chain, type Rpc } from "#client";
 import { bech32FromAddress, hexFromAddress, type Result } from "#text";
-import type { Prover } from "./prover.ts";
+import type { Prover, ProvingStep } from "./prover.ts";
 
 /** As the CLI's flags of the same names. */
 export interface CallOptions {
@@ -13,6 +13,8 @@ export interface CallOptions {
   readonly passwordFile?: string;
   /** A file or URL; only for calls that prove. */
   readonly provingKey?: string | undefined;
+  /** Where a page finds the files of `pyralog prover export`. */
+  readonly provingFiles?: string | undefined;
   /** Only for the rollup. */
   readonly sequencer?: string;
   readonly rollup?: string;
@@ -30,6 +32,8 @@ export interface Party {
 /** Takes progress, previews and warnings. */
 export interface Output {
   say(text: string): void;
+  /** Takes the stages of long work. Without it they are said as lines. */
+  readonly progress?: ((step: ProvingStep) => void) | undefined;
   /** What is known of work that then fails, such as an operation that is not final. */
   answer(result: Result): void;
 }
@@ -72,18 +76,28 @@ export function contextOf(
     readonly flags?: CallOptions;
     /** With its unit, such as `1000000000apyr`. */
     readonly gasPrice?: string;
+    readonly progress?: Output["progress"];
     /** Receives lines of progress. */
     readonly say?: ((text: string) => void) | undefined;
   } = {},
 ): CallContext {
-  const { memo = "", provingKey, flags, cacheDirectory = "", prover, gasPrice, say } = options;
+  const {
+    memo = "",
+    provingKey,
+    flags,
+    cacheDirectory = "",
+    prover,
+    gasPrice,
+    say,
+    progress,
+  } = options;
   let chain: Promise<Chain> | undefined;
   return {
     rpc,
     options: { ...flags, memo, provingKey },
     settings: gasPrice === undefined ? {} : { "gas-price": gasPrice },
     cacheDirectory,
-    output: { say: (text) => say?.(text), answer: () => undefined },
+    output: { say: (text) => say?.(text), progress, answer: () => undefined },
     prompter: {
       confirm: () => Promise.resolve(),
       secret: () => Promise.reject(new Error("there is nobody to ask")),

@@ -1,6 +1,14 @@
-/** The prover, which runs in its own process. Tests replace it. */
+/** The prover, which runs in its own process or worker. Tests replace it. */
 import type { JoinSplit } from "@pyralog/circuits/notes";
-import type { KeyReference } from "@pyralog/circuits/prover";
+
+/** A proving key, as a chain names it. */
+export interface KeyReference {
+  /** SHA-256 of the file, in hex. */
+  readonly hash: string;
+  /** Files or URLs, tried in order if the key is not cached. */
+  readonly locations?: readonly string[];
+  readonly isDevelopment?: boolean;
+}
 
 export interface ProvingStep {
   readonly stage: string;
@@ -19,6 +27,8 @@ export interface Prover {
       readonly verificationKey: string;
       /** Undefined on chains without a key registry. */
       readonly key: KeyReference | undefined;
+      /** Where a page finds the files of `pyralog prover export`. */
+      readonly provingFiles?: string | undefined;
       readonly progress: (step: ProvingStep) => void;
     },
   ): Promise<Uint8Array>;

@@ -5,6 +5,7 @@ export type See = (step: ProvingStep) => void;
 
 /** Prints each stage once, and long stages at every 10%. */
 export function sayingStages({ output }: CallContext): See {
+  if (output.progress !== undefined) return output.progress;
   let said = "";
   return ({ stage, done }) => {
     const tenths = Math.floor(done * 10);

@@ -16,4 +16,5 @@ export {
   type Reader,
   type Scan,
 } from "./scan.ts";
-export { syncScan } from "./sync.ts";
+export { provingKeyOf } from "./prove.ts";
+export { openPool, syncScan } from "./sync.ts";

@@ -1,6 +1,6 @@
 import type { JoinSplit, shieldedWires } from "@pyralog/circuits/notes";
-import type { KeyReference } from "@pyralog/circuits/prover";
-import { CommandError, sayingStages, type CallContext } from "#context";
+import { CommandError, sayingStages, type CallContext, type KeyReference } from "#context";
+import { loadProver } from "./load-prover.ts";
 
 /** @throws CommandError `PROOF_FAILED`; nothing was sent then. */
 export async function proveSplit(
@@ -9,11 +9,12 @@ export async function proveSplit(
 ): Promise<Uint8Array> {
   const { verificationKey } = pool;
   const folder = `${context.cacheDirectory}/proving-keys`;
-  const key = await keyOf(context, pool);
-  const prover = context.prover ?? (await import("@pyralog/circuits/prover"));
+  const key = await provingKeyOf(context, pool);
+  const prover = context.prover ?? (await loadProver());
   try {
     const progress = sayingStages(context);
-    return await prover.prove(split, { folder, verificationKey, key, progress });
+    const { provingFiles } = context.options;
+    return await prover.prove(split, { folder, verificationKey, key, provingFiles, progress });
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     const message = `nothing was sent, because there is no proof. ${cause.message}`;
@@ -22,7 +23,7 @@ export async function proveSplit(
 }
 
 /** Returns undefined before the upgrade `rollup`: the manifest names the proving key then. */
-async function keyOf(
+export async function provingKeyOf(
   context: CallContext,
   pool: shieldedWires.Pool,
 ): Promise<KeyReference | undefined> {

@@ -35,7 +35,7 @@ export async function syncScan(context: CallContext, reader: Reader): Promise<Sy
 }
 
 /** @throws CommandError `POOL_CLOSED` */
-async function openPool({ rpc }: CallContext): Promise<shieldedWires.Pool> {
+export async function openPool({ rpc }: CallContext): Promise<shieldedWires.Pool> {
   const pool = await poolOrNothing(rpc);
   if (pool !== undefined && pool.verificationKey !== "") return pool;
   const message = "this chain has no shielded pool yet; `pyralog tx send` pays openly";

@@ -94,7 +94,7 @@ describe("the explorer's server", () => {
     assert.equal(body, "<title>page</title>");
     assert.match(
       String(headers["content-security-policy"]),
-      /^default-src 'none'; script-src 'self';/,
+      /^default-src 'none'; script-src 'self' 'wasm-unsafe-eval';/,
     );
     assert.doesNotMatch(String(headers["content-security-policy"]), /unsafe/);
     assert.equal(headers["access-control-allow-origin"], undefined);

@@ -109,6 +109,15 @@ export function defineProver(prover: Command): void {
     .description("build the native prover, which is several times faster; needs Go")
     .action(run(({ commands, context }) => commands.buildProver(context)));
   prover
+    .command("export <folder>")
+    .description("write the two files with which a web page proves private payments")
+    .option("--proving-key <file|url>", "where to find the chain's proving key")
+    .action(
+      run(({ commands, context, args: [folder = ""] }) =>
+        commands.exportProvingFiles(context, folder),
+      ),
+    );
+  prover
     .command("status")
     .description("show which prover is used, and where keys are cached")
     .action(run(({ commands, context }) => commands.showProver(context)));

@@ -44,7 +44,7 @@ export { deployContract, sendToContract } from "./contract/send.ts";
 export { sendAcross } from "./across/send.ts";
 export { showOutcome } from "./across/outcome.ts";
 export * from "./proving/verbs.ts";
-export { buildProver, showProver } from "./proving/prover.ts";
+export { buildProver, exportProvingFiles, showProver } from "./proving/prover.ts";
 export {
   depositShielded,
   disclose,

@@ -1,23 +1,11 @@
-/** BN254 with our optimised WebAssembly: once in this thread, and once in each of a pool. */
-import { buildBn128, type Curve } from "ffjavascript";
-import { optimiseFields } from "@pyralog/circuits/curve";
-import { addPairAdders } from "./pair-adder.ts";
+import type { Curve } from "ffjavascript";
 import { ThreadPool } from "../thread-pool.ts";
+import { buildCurve } from "./build-curve.ts";
 
-const pageBytes = 65_536;
-
+/** The curve once in this thread, and once in each of a pool. */
 export async function startCurveThreads(
   threads: number,
 ): Promise<{ readonly curve: Curve; readonly pool: ThreadPool }> {
-  const curve = await buildBn128(true, (module) => {
-    optimiseFields(module);
-    addPairAdders(module);
-  });
-  const pool = new ThreadPool(threads, {
-    module: new WebAssembly.Module(curve.tm.code),
-    pages: curve.tm.memory.buffer.byteLength / pageBytes,
-    G1: { gAffine: curve.G1.gAffine },
-    G2: { gAffine: curve.G2.gAffine },
-  });
-  return { curve, pool };
+  const { curve, program } = await buildCurve();
+  return { curve, pool: new ThreadPool(threads, program) };
 }

@@ -3,7 +3,7 @@
  * key's H points already hold the division by the vanishing polynomial.
  */
 import { defined } from "@pyralog/chain/base";
-import { fieldBytes, viewOf } from "../sections.ts";
+import { fieldBytes, viewOf, sharedBytes } from "../sections.ts";
 import { WasmGroup, type WasmCurve } from "./wasm-group.ts";
 
 export interface QuotientJob {
@@ -41,7 +41,7 @@ export function quotientOf(curve: WasmCurve, job: QuotientJob): Uint8Array {
   const [result] = sums;
   call("qap_joinABC", ...sums, domain, result);
   call("frm_batchFromMontgomery", result, domain, result);
-  const quotient = new Uint8Array(new SharedArrayBuffer(size));
+  const quotient = sharedBytes(size);
   quotient.set(memory.u8.subarray(result, result + size));
   memory.freeFrom(freeBefore);
   return quotient;

@@ -9,7 +9,13 @@ export interface WasmCurve {
   readonly G2: { readonly gAffine: Uint8Array };
 }
 
-const pageBytes = 65_536;
+/** Threads share the compiled code, and each has its own memory. */
+export interface CurveProgram extends Pick<WasmCurve, "G1" | "G2"> {
+  readonly module: WebAssembly.Module;
+  readonly pages: number;
+}
+
+export const pageBytes = 65_536;
 
 export class WasmGroup {
   /** The size of a point in affine and in projective coordinates. */
@@ -69,4 +75,20 @@ export class WasmGroup {
     const { exports } = this.#thread.instance;
     return defined(exports[`${this.#prefix}_${name}`], `${name} is exported`);
   }
+}
+
+export function instantiate({ module, pages, G1, G2 }: CurveProgram): WasmCurve {
+  const memory = new WebAssembly.Memory({ initial: pages });
+  const tm: WasmCurve["tm"] = {
+    memory,
+    instance: new WebAssembly.Instance(module, { env: { memory } }),
+    u8: new Uint8Array(memory.buffer),
+    u32: new Uint32Array(memory.buffer),
+    alloc(bytes) {
+      const at = Math.ceil((tm.u32[0] ?? 0) / 8) * 8;
+      tm.u32[0] = at + bytes;
+      return at;
+    },
+  };
+  return { tm, G1, G2 };
 }

@@ -17,7 +17,7 @@ import { isInAudience, isKnownHost, isLocal, isSameOrigin, type AccessRules } fr
 import { Forwarder, type Upstream } from "./forward.ts";
 import { limits } from "./limits.ts";
 import { Refusal, sendJson } from "./reply.ts";
-import { SiteFiles } from "./site-files.ts";
+import { sendProvingFile, SiteFiles } from "./site-files.ts";
 
 export interface ExplorerParts {
   readonly settings: AccessRules & Pick<ExplorerConfig, "data" | "details">;
@@ -27,6 +27,8 @@ export interface ExplorerParts {
   readonly chain:
     | { readonly rpc: Upstream; readonly wallets: NonNullable<Site["wallets"]> }
     | undefined;
+  /** The path of a file with which the page proves private payments, by its name. */
+  readonly findProvingFile?: ((name: string) => Promise<string | undefined>) | undefined;
   /** The cluster's JSON gateway, or why there is none. */
   readonly data: () => Upstream | string;
   readonly map: (hasDetails: boolean) => Promise<NetworkMap>;
@@ -41,8 +43,9 @@ export interface ExplorerParts {
 const securityHeaders = new Map([
   [
     "Content-Security-Policy",
-    "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
-      "connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'",
+    "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'; style-src 'self'; " +
+      "img-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'; " +
+      "frame-ancestors 'none'",
   ],
   ["Cross-Origin-Resource-Policy", "same-origin"],
   ["Referrer-Policy", "same-origin"],
@@ -131,6 +134,10 @@ class Handler {
     const hasDetails = isInAudience(request.headers, { ...settings, audience: settings.details });
     if (path === "/explorer.json") return sendJson(response, this.#site(request));
     if (path === "/api/map") return sendJson(response, await map(hasDetails));
+    if (path.startsWith("/proving/")) {
+      const file = await this.#parts.findProvingFile?.(path.slice("/proving/".length));
+      return sendProvingFile(response, file);
+    }
     if (path !== "/api/node") return this.#files.send(request, { path, response });
     if (!hasDetails) throw new Refusal(403, "See details under [explorer] in config.toml.");
     sendJson(response, await view());

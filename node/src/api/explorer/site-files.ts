@@ -1,7 +1,9 @@
 /** The page's files. They are read and compressed once, at the first request for any of them. */
-import { readdir, readFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { readdir, readFile, stat } from "node:fs/promises";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { extname, join } from "node:path";
+import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { gzip } from "node:zlib";
 import { Refusal } from "./reply.ts";
@@ -17,6 +19,7 @@ const types = new Map([
   [".js", "text/javascript; charset=utf-8"],
   [".css", "text/css; charset=utf-8"],
   [".svg", "image/svg+xml"],
+  [".wasm", "application/wasm"],
 ]);
 /** A failed build is not tried again at once. */
 const retryMs = 10_000;
@@ -63,6 +66,22 @@ export class SiteFiles {
       });
     return this.#files;
   }
+}
+
+/** Streamed, since a key has megabytes. The page caches it itself. @throws Refusal */
+export async function sendProvingFile(
+  response: ServerResponse,
+  path: string | undefined,
+): Promise<void> {
+  if (path === undefined) {
+    throw new Refusal(404, "This node lacks the file. Run `pyralog prover export` as its user.");
+  }
+  response.writeHead(200, {
+    "Content-Type": "application/octet-stream",
+    "Content-Length": (await stat(path)).size,
+    "Cache-Control": "no-store",
+  });
+  await pipeline(createReadStream(path), response);
 }
 
 async function readAll(folder: string): Promise<ReadonlyMap<string, SiteFile>> {

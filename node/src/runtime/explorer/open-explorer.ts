@@ -16,6 +16,7 @@ import { federationOrderOf } from "../federation/federation-order.ts";
 import { parentFaucet } from "./faucet.ts";
 import { mergeMap, type MapSources } from "./merge-map.ts";
 import { PeerViews } from "./peer-views.ts";
+import { provingFileFinder } from "./proving-files.ts";
 
 type Keys = Pick<DataSetup, "nodeKey">;
 
@@ -74,6 +75,7 @@ export async function openExplorer(run: Run, chain?: ChainSide): Promise<Cluster
     name: general.moniker,
     findSite,
     chain: chain && chainOf(setup, chain),
+    findProvingFile: chain && provingFileFinder(chain),
     data: () => dataOf(setup, source),
     async map(hasDetails) {
       const others: MapSources["peers"] = hasDetails ? await remote() : [];

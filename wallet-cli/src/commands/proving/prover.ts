@@ -1,4 +1,6 @@
+import { copyFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
+import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { withProgress } from "./progress.ts";
 
@@ -27,4 +29,21 @@ export async function showProver({ output }: Context): Promise<void> {
     json: { prover: path === undefined ? "wasm" : "native", path: path ?? null, threads, keys },
     text: `prover   ${prover}\nthreads  ${threads}\nkeys     ${keys}`,
   });
+}
+
+/** Writes what a page needs to prove private payments on the node's chain. */
+export async function exportProvingFiles(context: Context, folder: string): Promise<void> {
+  const { prepareBrowserFiles } = await import("@pyralog/circuits/prover");
+  const { openPool, provingKeyOf } = await import("@pyralog/sdk/shield");
+  const key = await provingKeyOf(context, await openPool(context));
+  if (key === undefined) throw usage("this chain names no proving key before the upgrade `rollup`");
+  const files = await withProgress(context, (progress) => prepareBrowserFiles({ key, progress }));
+  try {
+    mkdirSync(folder, { recursive: true });
+    for (const [name, path] of files) copyFileSync(path, join(folder, name));
+  } catch (error) {
+    throw usage(`${folder} cannot be written: ${String(error)}`);
+  }
+  const paths = [...files.keys()].map((name) => join(folder, name));
+  context.output.answer({ json: { files: paths }, text: paths.join("\n") });
 }

@@ -1,0 +1,5 @@
+import type { Prover } from "#context";
+
+export function loadProver(): Promise<Prover> {
+  return import("@pyralog/circuits/prover");
+}
