@@ -1,4 +1,4 @@
-/** The calls by which an Ethereum account stakes and votes: encoded, and in words. */
+/** The calls by which an Ethereum account stakes and votes: in words. */
 import { bytesFromText, hexFromBytes } from "@pyralog/chain/base";
 import { keccak256 } from "@pyralog/chain/crypto";
 import { bech32FromAddress } from "@pyralog/sdk/text";
@@ -43,15 +43,6 @@ const calls = {
     say: ([id, option]) => `Votes ${voteNames.get(Number(option)) ?? option} on proposal ${id}`,
   },
 } satisfies Record<string, NativeCall>;
-
-export function encodeCall(
-  name: keyof typeof calls,
-  words: readonly bigint[],
-): { readonly to: string; readonly data: string } {
-  const { to, signature } = calls[name];
-  const data = words.map((word) => word.toString(16).padStart(64, "0")).join("");
-  return { to: `0x${to.toString(16).padStart(40, "0")}`, data: `0x${selector(signature)}${data}` };
-}
 
 /** Describes a native contract call. Returns undefined for any other call. */
 export function nativeWords(contract: bigint, input: Uint8Array): string | undefined {

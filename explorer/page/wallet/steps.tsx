@@ -51,7 +51,7 @@ function Choose(): VNode {
             <strong>Throwaway key</strong>
             <p class="muted small">Kept in this browser, for this development network only.</p>
           </div>
-          <button class="primary" onClick={() => use(async () => connectThrowaway())}>
+          <button class="primary" onClick={() => use(connectThrowaway)}>
             Use a throwaway key
           </button>
         </div>
