@@ -3,7 +3,7 @@
  * loads take turns, and the CPU time is that of all nodes.
  */
 import type { Load } from "../cluster/loads.ts";
-import { measureCpu } from "../cluster/side.ts";
+import { createCpuMeter } from "../cluster/side.ts";
 import { median, summaryOf, type Figure } from "../measure.ts";
 import { openNamedRelease } from "../regression/release.ts";
 import { isSmall, paths, putFrame, startSharded, timeCall, txnFrame } from "./sharded.ts";
@@ -16,7 +16,7 @@ interface Calls {
 
 type Measure = () => Promise<number>;
 
-const [warmRounds, rounds, count, timedCount] = isSmall ? [2, 3, 3_000, 50] : [4, 5, 10_000, 500];
+const [warmRounds, rounds, count, timedCount] = isSmall ? [2, 3, 3_000, 50] : [3, 5, 20_000, 500];
 const numbers = Array.from({ length: 1_000 }, (_, index) => index);
 const puts = { path: paths.put, frames: numbers.map((index) => putFrame(`/s1/${index}`)) };
 const txns = {
@@ -38,12 +38,14 @@ export async function measureCosts(report: (figure: Figure) => void): Promise<vo
     const old = await start({ basePort: 36_656, root: release.root });
     const [direct, forwarded] = [1, 0];
     for (const [name, shard] of Object.entries({ direct, forwarded })) {
-      const sides = [cpuOf(ours, { ...puts, shard }), cpuOf(old, { ...puts, shard })] as const;
+      const sides = await Promise.all([ours, old].map((one) => cpuOf(one, { ...puts, shard })));
       const figure = `shards: ${name} put ÷ the release, CPU`;
       report({ figure, unit: "×", ...(await compare(sides, "µs; at most 1.15")) });
     }
     for (const [name, measureOf] of Object.entries({ CPU: cpuOf, latency: latencyOf })) {
-      const sides = [txns, puts].map((calls) => measureOf(ours, { ...calls, shard: direct }));
+      const sides = await Promise.all(
+        [txns, puts].map(async (calls) => measureOf(ours, { ...calls, shard: direct })),
+      );
       const figure = `shards: two-shard transaction ÷ put, ${name}`;
       report({ figure, unit: "×", ...(await compare(sides, "µs; at most 4")) });
     }
@@ -53,15 +55,17 @@ export async function measureCosts(report: (figure: Figure) => void): Promise<vo
   }
 }
 
-function cpuOf(network: Sharded, { path, frames, shard }: Calls & { shard: number }): Measure {
+async function cpuOf(
+  network: Sharded,
+  { path, frames, shard }: Calls & { shard: number },
+): Promise<Measure> {
   const request = (index: number): Uint8Array => frames[index % frames.length] ?? new Uint8Array();
   const load: Load = {
     count,
-    idleMs: 500,
     run: (client) => client.callAll({ path, count, request }),
   };
-  const side = { ...network, client: network.clientOf(shard) };
-  return () => measureCpu(side, load);
+  const meter = await createCpuMeter({ ...network, client: network.clientOf(shard) });
+  return () => meter(load);
 }
 
 function latencyOf(network: Sharded, { path, frames, shard }: Calls & { shard: number }): Measure {
