@@ -19,6 +19,10 @@ export class InFlight<Key, Value> {
     return this.#map.get(key);
   }
 
+  has(key: Key): boolean {
+    return this.#map.has(key);
+  }
+
   /** Must not be called during an iteration. */
   set(key: Key, value: Value): void {
     if (++this.#additions > additionsPerCopy + 4 * this.#map.size) {
@@ -28,12 +32,16 @@ export class InFlight<Key, Value> {
     this.#map.set(key, value);
   }
 
-  delete(key: Key): void {
-    this.#map.delete(key);
+  delete(key: Key): boolean {
+    return this.#map.delete(key);
   }
 
   keys(): Iterable<Key> {
     return this.#map.keys();
+  }
+
+  values(): IterableIterator<Value> {
+    return this.#map.values();
   }
 
   entries(): Iterable<readonly [Key, Value]> {

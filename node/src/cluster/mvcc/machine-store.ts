@@ -1,4 +1,5 @@
 /** Small state saved with checkpoints: leases, alarms, users and roles, each under a prefix. */
+import { InFlight } from "@pyralog/chain/base";
 import { bytes, message, string } from "@pyralog/chain/codec";
 import type { TableWrite } from "#ports";
 import { SortedEntries } from "./sorted-entries.ts";
@@ -15,14 +16,19 @@ export interface MachineStore {
 interface Note {
   readonly key: string;
   value: Uint8Array;
+  /** For a note that the table has never had: the number of saves before its creation. */
+  readonly createdAfter: number;
 }
+
+const stored = -1;
 
 const longNoteWire = message("pyralog.cluster.LongNote", { name: string(1), value: bytes(2) });
 
 export class Notes implements MachineStore {
   readonly #notes = new SortedEntries<Note>();
   /** Undefined marks a deletion. */
-  readonly #unsaved = new Map<string, Uint8Array | undefined>();
+  #unsaved = new InFlight<string, Uint8Array | undefined>();
+  #saves = 0;
   #diverted: { readonly prefix: string; readonly load: (value: Uint8Array) => void } | undefined;
 
   /** Notes with the prefix are loaded by their owner and not kept here; it saves with `write`. */
@@ -39,13 +45,15 @@ export class Notes implements MachineStore {
   }
 
   set(name: string, value: Uint8Array): void {
-    this.load(name, value);
+    this.#keep({ key: name, value, createdAfter: this.#unsaved.has(name) ? stored : this.#saves });
     this.write(name, value);
   }
 
   delete(name: string): void {
+    // Most results of forwarded writes come and go between two checkpoints.
+    if (this.#notes.find(name)?.createdAfter === this.#saves) this.#unsaved.delete(name);
+    else this.write(name, undefined);
     this.#notes.remove(name);
-    this.write(name, undefined);
   }
 
   scan(prefix: string): readonly (readonly [string, Uint8Array])[] {
@@ -58,9 +66,14 @@ export class Notes implements MachineStore {
   }
 
   load(name: string, value: Uint8Array): void {
+    this.#keep({ key: name, value, createdAfter: stored });
+  }
+
+  #keep(note: Note): void {
+    const { key: name, value } = note;
     if (this.#diverted && name.startsWith(this.#diverted.prefix)) return this.#diverted.load(value);
     const known = this.#notes.find(name);
-    if (known === undefined) this.#notes.insert({ key: name, value });
+    if (known === undefined) this.#notes.insert(note);
     else known.value = value;
   }
 
@@ -71,8 +84,9 @@ export class Notes implements MachineStore {
   }
 
   takeWrites(): readonly TableWrite[] {
-    const writes = [...this.#unsaved].map(([name, value]) => writeOf(name, value));
-    this.#unsaved.clear();
+    const writes = Array.from(this.#unsaved.entries(), ([name, value]) => writeOf(name, value));
+    this.#unsaved = new InFlight();
+    this.#saves++;
     return writes;
   }
 }

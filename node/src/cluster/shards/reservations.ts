@@ -2,6 +2,7 @@
  * Revisions that prepared transactions have reserved on this shard. Their writes will be inserted
  * above the reservation, so reads and watches of their keys stop there. Derived, and not stored.
  */
+import { InFlight } from "@pyralog/chain/base";
 import { endless, type KeyRange } from "#cluster/mvcc";
 
 /** What drivers wait for, in place of a prefix, to learn that a reservation has ended. */
@@ -9,7 +10,7 @@ export const reservationEnded: string = `${endless}reservation`;
 
 export class Reservations {
   /** The ranges that may be written, by the reserved revision. */
-  readonly #open = new Map<number, readonly KeyRange[]>();
+  readonly #open = new InFlight<number, readonly KeyRange[]>();
   readonly #ended: () => void;
 
   constructor(ended: () => void) {
@@ -29,7 +30,7 @@ export class Reservations {
   /** The lowest reservation that may write a key of the range; infinite if there is none. */
   lowestIn({ from, to }: KeyRange): number {
     let lowest = Number.POSITIVE_INFINITY;
-    for (const [revision, written] of this.#open) {
+    for (const [revision, written] of this.#open.entries()) {
       if (revision < lowest && written.some((one) => one.from < to && from < one.to)) {
         lowest = revision;
       }

@@ -1,5 +1,5 @@
 /** Calls to other clusters: a stream to each, opened on demand, and more for many watches. */
-import { emptyBytes } from "@pyralog/chain/base";
+import { emptyBytes, InFlight } from "@pyralog/chain/base";
 import { ClusterError, storedRules } from "#cluster/mvcc";
 import { LinkError, type ClusterStream } from "#ports";
 import { linkLimits } from "./limits.ts";
@@ -14,7 +14,7 @@ interface Connection {
   /** The calls that may take longer than a client's request, and so outlast a silence. */
   readonly patient: Set<number>;
   /** A callback gets undefined if the stream ends. */
-  readonly waiting: Map<number, (reply: Reply | undefined) => void>;
+  readonly waiting: InFlight<number, (reply: Reply | undefined) => void>;
 }
 
 interface Asked {
@@ -35,7 +35,7 @@ export interface Lane {
 export class Calls {
   readonly #parts: Parts;
   readonly #connections = new Map<string, Promise<Connection>>();
-  readonly #open = new Set<Connection>();
+  readonly #open = new Map<Promise<Connection>, Connection>();
   /** Dials that have outlasted a request, with their shards. */
   readonly #stuck = new Map<Promise<Connection>, string>();
   /** By cluster, and then by lane. */
@@ -54,9 +54,11 @@ export class Calls {
     const endMs = this.#parts.monotonicMs + timeoutMs;
     const isPatient = timeoutMs > linkLimits.forwardMsMax || !this.#isShard(cluster);
     const opening = this.#connect(cluster, lane);
-    const connection = await (isPatient
-      ? this.#parts.within(timeoutMs, opening)
-      : this.#dialed({ cluster, opening, timeoutMs }));
+    const connection =
+      this.#answering(opening) ??
+      (await (isPatient
+        ? this.#parts.within(timeoutMs, opening)
+        : this.#dialed({ cluster, opening, timeoutMs })));
     if (connection === undefined) throw new LinkError({ code: "CLUSTER_UNREACHABLE" });
     const { stream, waiting, patient } = connection;
     if (waiting.size >= linkLimits.callsMax) throw new ClusterError("REQUESTS_TOO_MANY");
@@ -82,20 +84,21 @@ export class Calls {
 
   /** Probes a shard that leaves calls unanswered, and fails them if it answers nothing at all. */
   tick(): void {
-    for (const connection of this.#open) {
+    for (const connection of this.#open.values()) {
       const { cluster, stream, waiting, patient } = connection;
       if (waiting.size === 0 || !this.#isShard(cluster)) continue;
       connection.silentMs += linkLimits.tickMs;
       if (connection.silentMs === linkLimits.probeMs) this.#parts.spawn(stream.send(probe));
       if (!isSilent(connection)) continue;
-      for (const [number, resolve] of waiting) if (!patient.has(number)) resolve(undefined);
+      for (const [number, resolve] of waiting.entries())
+        if (!patient.has(number)) resolve(undefined);
     }
   }
 
   /** Whether the shard has stopped answering on a stream, or leaves a dial unanswered. */
   isSilent(cluster: string): boolean {
     if ([...this.#stuck.values()].includes(cluster)) return true;
-    return [...this.#open].some((one) => one.cluster === cluster && isSilent(one));
+    return [...this.#open.values()].some((one) => one.cluster === cluster && isSilent(one));
   }
 
   /** A poll stays in flight for seconds, so watches must not take the room of other calls. */
@@ -114,6 +117,11 @@ export class Calls {
     for (const opening of this.#connections.values()) {
       this.#parts.spawn(opening.then(({ stream }) => stream.close()));
     }
+  }
+
+  #answering(opening: Promise<Connection>): Connection | undefined {
+    const connection = this.#open.get(opening);
+    return connection === undefined || isSilent(connection) ? undefined : connection;
   }
 
   /** Gives up when a silence since the start of the request would, but waits a moment at least. */
@@ -140,9 +148,10 @@ export class Calls {
     return shards.isUnified && shards.get(cluster) !== undefined;
   }
 
-  async #listen(connection: Connection): Promise<void> {
-    this.#open.add(connection);
-    await listen(connection).finally(() => this.#open.delete(connection));
+  async #listen(opening: Promise<Connection>): Promise<void> {
+    const connection = await opening;
+    this.#open.set(opening, connection);
+    await listen(connection).finally(() => this.#open.delete(opening));
   }
 
   #connect(cluster: string, lane: number): Promise<Connection> {
@@ -154,14 +163,12 @@ export class Calls {
         .then((stream) => ({
           cluster,
           stream,
-          waiting: new Map(),
+          waiting: new InFlight(),
           patient: new Set(),
           silentMs: 0,
         }));
       this.#connections.set(name, opening);
-      this.#parts.spawn(
-        opening.then((one) => this.#listen(one)).finally(() => this.#connections.delete(name)),
-      );
+      this.#parts.spawn(this.#listen(opening).finally(() => this.#connections.delete(name)));
     }
     return opening;
   }

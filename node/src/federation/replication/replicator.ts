@@ -208,8 +208,10 @@ export class Replicator {
     // Catch up first, as the log would, in case another member has just revoked a permission.
     if (member.machine.auth.isEnabled) await member.readBarrier();
     const { auth, leases, tables } = member.machine;
-    const whole = { ...etcd.internalRaftRequestWire.empty(), ...request };
-    const error = auth.check(whole, leases) ?? tables.refusalOf(request);
+    const denial = auth.isEnabled
+      ? auth.check({ ...etcd.internalRaftRequestWire.empty(), ...request }, leases)
+      : undefined;
+    const error = denial ?? tables.refusalOf(request);
     if (error !== undefined) throw error;
   }
 

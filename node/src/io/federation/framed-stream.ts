@@ -22,7 +22,7 @@ interface Parts {
 const lengthBytes = 4;
 /** Counted for each waiting frame, so that tiny ones fill the window too. */
 const frameOverheadBytes = 128;
-/** Frames up to this size are copied and written together with their length prefix. */
+/** The frames of one turn are copied and written together, until they have this size. */
 const joinedBytesMax = 16 * 1024;
 
 export class FramedStream implements PeerStream {
@@ -33,6 +33,8 @@ export class FramedStream implements PeerStream {
   readonly #reader: FrameReader;
   readonly #frames: { readonly frame: Uint8Array; readonly dueMs: number }[] = [];
   #waitingBytes = 0;
+  #gathered: Uint8Array[] = [];
+  #gatheredBytes = 0;
   #flow: "flowing" | "paused" | "resuming" = "flowing";
   #isEnded = false;
   #silentTicks = 0;
@@ -102,12 +104,23 @@ export class FramedStream implements PeerStream {
     if (stream.writeStatus !== "writable") this.#end();
     if (this.#isEnded) return;
     const length = bigEndian(BigInt(frame.length), lengthBytes);
-    const isSmall = frame.length <= joinedBytesMax;
     this.#hasSent = frame.length > 0;
+    if (this.#gathered.push(length) === 1) process.nextTick(() => this.#flush());
+    if (frame.length > joinedBytesMax) return this.#flush(frame);
+    this.#gathered.push(frame);
+    this.#gatheredBytes += lengthBytes + frame.length;
+    if (this.#gatheredBytes >= joinedBytesMax) this.#flush();
+  }
+
+  #flush(large?: Uint8Array): void {
+    if (this.#gathered.length === 0) return;
+    const { stream } = this.#parts;
+    const joined = Buffer.concat(this.#gathered);
+    [this.#gathered, this.#gatheredBytes] = [[], 0];
+    if (stream.writeStatus !== "writable") return this.#end();
     try {
-      for (const piece of isSmall ? [Buffer.concat([length, frame])] : [length, frame]) {
-        stream.send(piece);
-      }
+      stream.send(joined);
+      if (large !== undefined) stream.send(large);
     } catch (error) {
       this.abort(error instanceof Error ? error.message : "write failed");
     }
@@ -156,6 +169,7 @@ export class FramedStream implements PeerStream {
 
   /** Frames that have arrived can still be received. */
   #end(): void {
+    this.#flush();
     if (this.#isEnded) return;
     this.#isEnded = true;
     this.#wake();

@@ -1,5 +1,5 @@
 /** A shard's state in the two-phase commit, as a participant and as a decider (ADR 031). */
-import { emptyBytes, ok, refused, type Result, type Work } from "@pyralog/chain/base";
+import { emptyBytes, InFlight, ok, refused, type Result, type Work } from "@pyralog/chain/base";
 import { CodecError, type etcd } from "@pyralog/chain/codec";
 import {
   authorOf,
@@ -41,7 +41,7 @@ export class Commits implements ShardPart {
   readonly holds: ChainHolds;
   readonly #host: ShardHost;
   readonly #kinds = new Map<number, OpenPart>();
-  readonly #opened = new Map<Prepared, Part>();
+  readonly #opened = new InFlight<Prepared, Part>();
   #nowMs = 0;
 
   constructor(host: ShardHost) {

@@ -2,6 +2,7 @@
  * Key locks of transactions across clusters or shards. A range lock also covers keys that do not
  * exist. A key with several holders is unlocked when the last one releases it.
  */
+import { InFlight } from "@pyralog/chain/base";
 import { isInside, isSingle, SortedEntries, type KeyRange } from "#cluster/mvcc";
 
 interface HeldKey {
@@ -13,7 +14,7 @@ export class KeyLocks {
   readonly #keys = new SortedEntries<HeldKey>();
   /** Locked ranges of more than one key. */
   #ranges: readonly KeyRange[] = [];
-  readonly #byHolder = new Map<bigint | number, readonly KeyRange[]>();
+  readonly #byHolder = new InFlight<bigint | number, readonly KeyRange[]>();
 
   get isEmpty(): boolean {
     return this.#byHolder.size === 0;

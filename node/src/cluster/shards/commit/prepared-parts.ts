@@ -1,4 +1,5 @@
 /** A participant's prepared parts, with their locks and reservations. */
+import { InFlight } from "@pyralog/chain/base";
 import { storedRules, type KeyRange, type MachineStore } from "#cluster/mvcc";
 import { isOverlapping, KeyLocks } from "./key-locks.ts";
 import { commitLimits } from "./limits.ts";
@@ -11,12 +12,12 @@ const lostFolder = "shards/lost/";
 export class PreparedParts {
   readonly #store: MachineStore;
   /** By reservation, in ascending order. */
-  readonly #parts = new Map<number, Prepared>();
-  readonly #byId = new Map<number, Prepared>();
+  readonly #parts = new InFlight<number, Prepared>();
+  readonly #byId = new InFlight<number, Prepared>();
   readonly #reads = new KeyLocks();
   readonly #writes = new KeyLocks();
   /** Most parts end between two checkpoints, and are never encoded. */
-  readonly #unsaved = new Set<Prepared>();
+  #unsaved = new InFlight<Prepared, true>();
 
   constructor(store: MachineStore) {
     this.#store = store;
@@ -30,10 +31,10 @@ export class PreparedParts {
 
   /** Call before the notes are taken. */
   save(): void {
-    for (const prepared of this.#unsaved) {
+    for (const prepared of this.#unsaved.keys()) {
       this.#store.set(folder + nameOf(prepared.reservation), preparedWire.encode(prepared).slice());
     }
-    this.#unsaved.clear();
+    this.#unsaved = new InFlight();
   }
 
   get size(): number {
@@ -55,7 +56,7 @@ export class PreparedParts {
 
   add(prepared: Prepared): void {
     this.#hold(prepared);
-    this.#unsaved.add(prepared);
+    this.#unsaved.set(prepared, true);
   }
 
   remove(prepared: Prepared): void {
