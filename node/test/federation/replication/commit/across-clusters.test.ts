@@ -137,7 +137,7 @@ describe("a cross-cluster transaction on several shards", () => {
       await c1.backend.propose({ leaseGrant });
       await c1.putWith(put("b=1", { lease: 7n }).requestPut);
       await vote(1, { compare: transfer.compare, success: [put("d=2")] });
-      await until(() => !c1.backend.machine.shards.commits.holds.isEmpty);
+      await until(() => c1.backend.machine.shards.commits.holds.ids.length > 0);
       await c1.backend.propose({ leaseRevoke: { id: 7n } });
       assert.equal((await c1.range({ key: keyOf("b") })).count, 1n);
       await block({ outcomes: [anOutcome(1, true)] });
