@@ -16,6 +16,7 @@ cd "$(dirname "$0")"
 ./install-packaged.sh promtool prometheus
 ./install-packaged.sh shellcheck shellcheck
 ./install-packaged.sh weed seaweedfs
+./install-packaged.sh grpcurl grpcurl
 ./install-packaged.sh age age
 ./install-packaged.sh age-keygen age
 ./install-packaged.sh helm kubernetes-helm

@@ -10,6 +10,7 @@ import { after, before, describe, it } from "mocha";
 import { defined } from "@pyralog/chain/base";
 import { JsonNode } from "@pyralog/chain/types";
 import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/a-local-network.ts";
+import { askGrpcurl, delegateWithCosmjs, grpcurl, parties } from "./cosmos/delegate.ts";
 
 const python = join(import.meta.dirname, "../../tools/.bin/cosmpy/bin/python");
 const skipped = existsSync(python) ? "" : " (skipped: run testnet/tools/install-programs.sh)";
@@ -66,6 +67,46 @@ describe("a local network", function () {
       });
     });
   }
+
+  const node = (): LocalNetwork["ready"]["clusters"][number]["nodes"][number] =>
+    defined(network.ready.clusters[0]?.nodes[0], "there is a node");
+
+  it("lets CosmJS grant, execute, pay from a fee grant and revoke", async () => {
+    const { granter, grantee } = parties;
+    const paid = network.pyralog("tx", "send", granter, "1pyr", "--from=alice", "--yes");
+    assert.equal(paid.status, 0, paid.stderr);
+    const rest = async (path: string): Promise<string> =>
+      (await fetch(`${node().rest}/cosmos/${path}`)).text();
+    await delegateWithCosmjs(node().rpc, async () => {
+      const grants = await rest(`authz/v1beta1/grants/granter/${granter}`);
+      assert.match(grants, /SendAuthorization".*"amount": ?"6".*"2096-10-02T07:06:40Z"/s);
+      const allowance = await rest(`feegrant/v1beta1/allowance/${granter}/${grantee}`);
+      assert.match(allowance, /BasicAllowance".*"9000000000000000"/s);
+    });
+  });
+
+  it("lets grpcurl list, describe and call the services of both ports", function () {
+    if (!existsSync(grpcurl)) {
+      assert.notEqual(process.env["CI"], "true", "grpcurl must be there under CI=true");
+      this.skip();
+    }
+    const { grpc, etcd } = node();
+    assert.match(askGrpcurl(grpc, { asked: "list" }), /^cosmos\.authz\.v1beta1\.Query$/m);
+    // Without a symbol it describes every service, and so links every file.
+    assert.match(askGrpcurl(grpc, { asked: "describe" }), /rpc BroadcastTx/);
+    assert.match(askGrpcurl(etcd, { asked: "describe" }), /rpc Watch \( stream/);
+    const accounts = askGrpcurl(grpc, { asked: "cosmos.auth.v1beta1.Query/Accounts" });
+    assert.match(accounts, /BaseAccount",\s+"(?:address|accountNumber)"/);
+    assert.doesNotMatch(accounts, /@error/);
+    const request = { status: "BOND_STATUS_BONDED" };
+    const asked = "cosmos.staking.v1beta1.Query/Validators";
+    assert.match(askGrpcurl(grpc, { asked, request }), /"status": "BOND_STATUS_BONDED"/);
+    const put = { request_put: { key: btoa("/reflected"), value: btoa("yes") } };
+    const compare = [{ key: btoa("/reflected"), target: "VERSION", result: "EQUAL", version: 0 }];
+    askGrpcurl(etcd, { asked: "etcdserverpb.KV/Txn", request: { compare, success: [put] } });
+    const range = { asked: "etcdserverpb.KV.Range", request: { key: btoa("/reflected") } };
+    assert.match(askGrpcurl(etcd, range), new RegExp(`"value": "${btoa("yes")}"`));
+  });
 
   function finality(...args: readonly string[]): JsonNode {
     const { status, stdout, stderr } = network.pyralog("proof", "finality", "--json", ...args);

@@ -19,7 +19,6 @@ import {
   isMessage,
   isObject,
   type Dialect,
-  type Known,
 } from "@pyralog/chain/proto-json";
 
 export const decodeRules = { depthMax: executionLimits.signersDepthMax + 4 };
@@ -56,7 +55,8 @@ const additions: ReadonlyMap<string, (json: JsonObject) => JsonObject> = new Map
   ["cosmos.gov.v1.QueryParamsResponse", deprecatedGovParams],
 ]);
 
-export function knownTypes(modules: readonly Module[]): Known {
+/** The types that may appear inside `Any`, by type URL. */
+export function packedTypes(modules: readonly Module[]): ReadonlyMap<string, Message<object>> {
   const messages = modules.flatMap((module) => module.messages);
   const types = [
     ...messages
@@ -75,7 +75,7 @@ export function knownTypes(modules: readonly Module[]): Known {
   const byUrl = new Map<string, Message<object>>(types.map((type) => [`/${type.name}`, type]));
   byUrl.set("/cosmos.crypto.ed25519.PubKey", keyWire);
   byUrl.set("/cosmos.evm.crypto.v1.ethsecp256k1.PubKey", keyWire);
-  return (typeUrl) => byUrl.get(typeUrl);
+  return byUrl;
 }
 
 export const dialect: Dialect = {

@@ -1,9 +1,9 @@
 /** Cosmos REST and gRPC, over one list of methods. */
-import { GrpcServer, type Method } from "#api/grpc";
+import { GrpcServer, withReflection, type Method } from "#api/grpc";
 import { rpcLimits, type RpcServer } from "#api/http";
 import { createNetwork } from "#validator/app";
 import type { ChainAccess } from "#validator/engine";
-import { knownTypes } from "./gateway-json.ts";
+import { dialect, packedTypes } from "./gateway-json.ts";
 import { cosmosMethods, heightHeader, type CosmosMethod } from "./methods.ts";
 import { assertFewItems } from "./request-items.ts";
 import { createRestServer, type RestParts } from "./rest-server.ts";
@@ -22,13 +22,15 @@ export function cosmosServers(
   const network = createNetwork();
   const { modules } = network.compose(network.versionsNewest);
   const methods = cosmosMethods(chain, modules);
+  const packed = packedTypes(modules);
   return {
     rest: (settings) =>
-      createRestServer({ ...world, methods, known: knownTypes(modules), settings }),
+      createRestServer({ ...world, methods, known: (typeUrl) => packed.get(typeUrl), settings }),
     grpc({ listen, bodyBytesMax }) {
+      const served = Object.fromEntries(methods.map((method) => [method.path, grpcMethod(method)]));
       const server = new GrpcServer({
         ...listen,
-        methods: Object.fromEntries(methods.map((method) => [method.path, grpcMethod(method)])),
+        methods: withReflection(served, { fields: dialect.fields, packed }),
         messageBytesMax: bodyBytesMax,
         connectionsMax: rpcLimits.connectionsMax,
         reword: (message) => message.replace(/^etcdserver: /, ""),

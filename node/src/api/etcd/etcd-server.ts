@@ -8,7 +8,8 @@ import type { Replicator } from "#federation/replication";
 import { PortError, type Log } from "#ports";
 import { ClusterHandler } from "./cluster-handler.ts";
 import { createGateway } from "./gateway/gateway.ts";
-import { GrpcServer, type Methods, type TlsSettings } from "#api/grpc";
+import { GrpcServer, withReflection, type Methods, type TlsSettings } from "#api/grpc";
+import { jsonFieldsOf } from "./gateway/json-fields.ts";
 import { authenticationOf, guarded } from "./guards.ts";
 import { etcdLimits as limits } from "./limits.ts";
 import { authMethods } from "./services/auth.ts";
@@ -63,12 +64,10 @@ export function createEtcdServer(options: EtcdServerOptions): EtcdServer {
   const { backend, replicator, hostNames = [], directory, queries: given, ...listener } = options;
   const handler = new ClusterHandler({ backend, replicator, nowSecond });
   const queries = given ?? new SqlQueries(handler, undefined);
+  const methods = { ...methodsOf(handler, directory), ...sqlMethods(queries, options.host) };
   return new GrpcServer({
     ...listener,
-    methods: guarded(
-      { ...methodsOf(handler, directory), ...sqlMethods(queries, options.host) },
-      handler,
-    ),
+    methods: withReflection(guarded(methods, handler), { fields: jsonFieldsOf }),
     http: createGateway(handler, {
       host: options.host,
       isTls: options.tls !== undefined,

@@ -3,7 +3,8 @@ import { statusCode, type Status } from "@pyralog/grpc";
 import { ClusterError } from "#cluster/mvcc";
 import type { ClusterBackend } from "#cluster/machine";
 import type { Log } from "#ports";
-import { GrpcServer, type TlsSettings } from "#api/grpc";
+import { GrpcServer, withReflection, type TlsSettings } from "#api/grpc";
+import { jsonFieldsOf } from "./gateway/json-fields.ts";
 import { etcdLimits } from "./limits.ts";
 import { healthMethods } from "./services/health.ts";
 import { idMethods } from "./services/ids.ts";
@@ -22,7 +23,10 @@ export function createIdServer({ ids, ...listener }: IdServerOptions): GrpcServe
   const handler = { backend: ids, assertKnown: () => undefined };
   return new GrpcServer({
     ...listener,
-    methods: { ...idMethods(handler), ...healthMethods() },
+    methods: withReflection(
+      { ...idMethods(handler), ...healthMethods() },
+      { fields: jsonFieldsOf },
+    ),
     messageBytesMax: etcdLimits.messageBytesMax,
     statusOf,
   });

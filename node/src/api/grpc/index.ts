@@ -19,5 +19,6 @@ export {
   type StreamCall,
 } from "./method.ts";
 export { nextTurn } from "./next-turn.ts";
+export { withReflection } from "./reflection.ts";
 export { timeoutMsFrom } from "./timeout.ts";
 export { pieceBytes, type Decoder, type Transport } from "./transport.ts";

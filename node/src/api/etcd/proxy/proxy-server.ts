@@ -4,7 +4,8 @@
  * replication. Users and roles are etcd's.
  */
 import { statusCode, type Status } from "@pyralog/grpc";
-import { GrpcServer, type Method, type Methods } from "#api/grpc";
+import { GrpcServer, withReflection, type Method, type Methods } from "#api/grpc";
+import { jsonFieldsOf } from "../gateway/json-fields.ts";
 import { EtcdError, type EtcdMember } from "#cluster/external-etcd";
 import type { ClusterBackend } from "#cluster/machine";
 import { ClusterError } from "#cluster/mvcc";
@@ -57,7 +58,7 @@ export function createProxyServer(options: ProxyServerOptions): EtcdServer {
   const gateway = createGateway(handler, { ...listener, isTls: !!listener.tls, hostNames });
   return new GrpcServer({
     ...listener,
-    methods,
+    methods: withReflection(methods, { fields: jsonFieldsOf }),
     http: async (exchange, calls) => {
       // The version and the metrics would be those of the embedded engine.
       if (!/^\/(?:version|metrics)\b/.test(exchange.request.url ?? "")) {
