@@ -18,7 +18,7 @@ describe("a chain that governs itself", function () {
     });
     // Shrinking a hundred-step scenario would take longer than reading it.
     fc.assert(holds, { numRuns: sized({ short: 25, long: 50 }), endOnFailure: true });
-    for (const name of ["double signs", "absences", "passed", "rejected", "failed"]) {
+    for (const name of ["double signs", "absences", "passed", "rejected", "failed", "delegated"]) {
       assert.ok((counts.get(name) ?? 0) > 0, `nothing was ${name}`);
     }
     assert.ok(counts.has("MsgRotateConsPubKey"), "no key was rotated");

@@ -25,6 +25,7 @@ import {
   type Options,
 } from "./naive-checks.ts";
 import { actors, messageOf, rotatedKeys, type Action } from "./random-actions.ts";
+import { allowanceOf, sendingOf } from "./random-grants.ts";
 import type { Rules, Step, Story } from "./random-story.ts";
 
 /** Returns a count of each kind of event. */
@@ -71,6 +72,11 @@ class Life {
     };
     this.staked = new StakedChain(sections, { genesis: { accounts }, node: { invariants: false } });
     this.staked.block();
+    const { chain } = this.staked;
+    const txs = actors.map((from, index) =>
+      chain.tx({ messages: [allowanceOf(from, index)], signers: [from] }),
+    );
+    this.staked.block({ txs });
     this.#accounting = new Accounting(this.staked.chain);
   }
 
@@ -84,7 +90,10 @@ class Life {
     const txs = sent.map(({ tx }) => tx);
     const response = staked.block({ txs, seconds, absent, misbehavior });
     for (const [index, { message }] of sent.entries()) {
-      this.#hear(message, response.txResults[index]);
+      const result = response.txResults[index];
+      this.#hear(message, result);
+      const isSponsored = result?.events.some(({ type }) => type === "use_feegrant") === true;
+      if (isSponsored && result?.code === 0) this.#count("delegated");
     }
     const after = new Accounting(staked.chain);
     this.#accounting = after;
@@ -129,9 +138,13 @@ class Life {
       const message = messageOf(action, this.#accounting);
       const from = actors[action.who];
       if (message === undefined || from === undefined) return [];
-      const sequence = sequences.get(from) ?? chain.account(from).sequence;
-      sequences.set(from, sequence + 1n);
-      const parts = { messages: [message], signers: [from], sequences: [sequence] };
+      const sending = sendingOf(action, { from, message });
+      const next = (signer: Person): bigint => {
+        const sequence = sequences.get(signer) ?? chain.account(signer).sequence;
+        sequences.set(signer, sequence + 1n);
+        return sequence;
+      };
+      const parts = { ...sending, sequences: sending.signers.map(next) };
       return [{ message, tx: chain.tx({ ...parts, gas: 1_000_000n }) }];
     });
   }

@@ -6,6 +6,15 @@ import {
   multisigAddress,
   multisigned,
 } from "../../../node/test/validator/app/a-multisig.ts";
+import {
+  allow,
+  exec,
+  grant,
+  only,
+  periodic,
+  sendLimit,
+  sendUrl,
+} from "../../../governance/test/grants/granting.ts";
 import type { Target } from "../target.ts";
 
 const inputsPerChain = 1_000;
@@ -46,5 +55,11 @@ function seedsOf(chain: Chain): readonly Uint8Array[] {
     chain.send({ bodyTail: [0x80, 0x7d, 0x01] }),
     chain.tx({ messages: multiple, signers: [alice, bob], sequences: [0n, 0n] }),
     multisigned({ members }, [alice, bob]),
+    chain.send({ granter: bob.address }),
+    ...[
+      grant([alice, bob], { ...sendLimit(9n, [carol.address]), until: 99n }),
+      exec(alice, exec(alice, ...multiple)),
+      allow([alice, bob], only([sendUrl], periodic({ each: 1n, seconds: 9n, total: 5n }))),
+    ].map((message) => chain.tx({ messages: [message], signers: [alice] })),
   ];
 }
