@@ -8,6 +8,8 @@ import {
   defineCompletion,
   defineContract,
   defineData,
+  defineAuthz,
+  defineFeegrant,
   defineGov,
   defineReplica,
   defineShard,
@@ -48,6 +50,8 @@ const program = new Command("pyralog")
   .option("--dry-run", "show and simulate, and send nothing")
   .option("--gas <auto|n>", "the gas limit", "auto")
   .option("--fees <coins>", "the fee, such as 0.001pyr (default: by gas)")
+  .option("--fee-granter <account>", "the account whose allowance pays the fee")
+  .option("--on-behalf-of <account>", "act for an account that has granted it to --from")
   .option("--memo <text>", "a public note")
   .addOption(
     new Option("--wait <until>", "how long to wait for a transaction")
@@ -84,6 +88,8 @@ defineAccount(noun("account", "accounts on the chain"));
 defineTx(noun("tx", "transactions"));
 defineStake(noun("stake", "staking and rewards"));
 defineGov(noun("gov", "proposals and votes"));
+defineAuthz(noun("authz", "let another account act for yours"));
+defineFeegrant(noun("feegrant", "pay another account's fees"));
 defineContract(noun("contract", "Solidity contracts"));
 
 program.commandsGroup(taskHeading("Proofs", "shield deposit 10pyr --from alice"));

@@ -17,7 +17,7 @@ export interface GrantServices {
   /** Whether the address is a module account's. */
   readonly isBlocked: (address: Address) => boolean;
   /** Looks up one of the chain's message types by its URL. */
-  readonly messageType: (typeUrl: string) => MessageType | undefined;
+  readonly messageType: (typeUrl: string) => Pick<MessageType, "isNestable"> | undefined;
 }
 
 export interface Parties {

@@ -40,6 +40,8 @@ export async function senderOf(
   { from }: Pick<Sending, "from">,
 ): Promise<string> {
   assertAccount(from);
+  const { onBehalfOf } = context.options;
+  if (onBehalfOf !== undefined) return addressOf(context, onBehalfOf);
   return bech32FromAddress(Account.bytesOf(from), (await context.chain()).prefix);
 }
 

@@ -18,6 +18,10 @@ export interface TxDraft {
   readonly memo: string;
   readonly fee: readonly Coin[];
   readonly gasLimit: bigint;
+  /** The account whose allowance pays the fee. */
+  readonly feeGranter?: string | undefined;
+  /** Set if `messages` is one `MsgExec` of this account's messages. */
+  readonly onBehalfOf?: string | undefined;
   readonly sequence: bigint;
   /** Compressed, 33 bytes. */
   readonly publicKey: Uint8Array;
@@ -99,7 +103,7 @@ export function authInfoBytesOf(draft: TxDraft, mode: number): Uint8Array {
       amount: coinsToWire(draft.fee),
       gasLimit: draft.gasLimit,
       payer: "",
-      granter: "",
+      granter: draft.feeGranter ?? "",
     },
     tip: undefined,
   });

@@ -8,6 +8,8 @@ export interface CallOptions {
   readonly dryRun?: boolean;
   readonly gas?: string;
   readonly fees?: string;
+  readonly feeGranter?: string | undefined;
+  readonly onBehalfOf?: string | undefined;
   readonly memo?: string;
   readonly wait?: string;
   readonly passwordFile?: string;
@@ -74,6 +76,8 @@ export function contextOf(
     readonly provingKey?: string | undefined;
     readonly prover?: Prover | undefined;
     readonly flags?: CallOptions;
+    readonly feeGranter?: string | undefined;
+    readonly onBehalfOf?: string | undefined;
     /** With its unit, such as `1000000000apyr`. */
     readonly gasPrice?: string;
     readonly progress?: Output["progress"];
@@ -81,20 +85,12 @@ export function contextOf(
     readonly say?: ((text: string) => void) | undefined;
   } = {},
 ): CallContext {
-  const {
-    memo = "",
-    provingKey,
-    flags,
-    cacheDirectory = "",
-    prover,
-    gasPrice,
-    say,
-    progress,
-  } = options;
+  const { memo = "", provingKey, flags, cacheDirectory = "", prover, gasPrice, say } = options;
+  const { feeGranter, onBehalfOf, progress } = options;
   let chain: Promise<Chain> | undefined;
   return {
     rpc,
-    options: { ...flags, memo, provingKey },
+    options: { feeGranter, onBehalfOf, ...flags, memo, provingKey },
     settings: gasPrice === undefined ? {} : { "gas-price": gasPrice },
     cacheDirectory,
     output: { say: (text) => say?.(text), progress, answer: () => undefined },

@@ -1,7 +1,7 @@
 /** The library's client: as `pyralog tx send`, but without stored keys, settings or output. */
 import type { Action } from "#actions";
 import { fetchBalances, sendMessage, type Rpc } from "#client";
-import { Account, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
+import { accountOf, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
 import { contextOf, partyOf, type CallContext, type Prover } from "#context";
 import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import { assertAmount, pyr } from "#text";
@@ -35,6 +35,7 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc), request),
     waitAcross: (hash) => waitAcross(contextOf(rpc), hash),
+    grants: async () => (await import("#grants")).openGrants(rpc),
     async rollup(account, options) {
       assertAccount(account);
       const { openRollup } = await import("./rollup.ts");
@@ -56,7 +57,8 @@ async function pay(rpc: Rpc, payment: Payment): Promise<Receipt> {
   return receiptOf(await transact(context, { ...payment, ...(await payAction(context, payment)) }));
 }
 
-async function payAction(context: CallContext, { from, to, amount }: Payment): Promise<Action> {
+async function payAction(context: CallContext, payment: Payment): Promise<Action> {
+  const { from, to, amount, onBehalfOf } = payment;
   assertAmount(amount);
   assertAccount(from);
   const chain = await context.chain();
@@ -64,7 +66,7 @@ async function payAction(context: CallContext, { from, to, amount }: Payment): P
   await refuseLostRecipient(context, { to: party, chain });
   const spent = [{ denom: pyr.base, amount }];
   const message = sendMessage({
-    from: context.spelled(Account.bytesOf(from), chain.prefix).address,
+    from: await accountOf(context, onBehalfOf ?? from.address),
     to: context.spelled(party.address, chain.prefix).address,
     amount: spent,
   });

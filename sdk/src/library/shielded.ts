@@ -28,7 +28,7 @@ interface Owner {
   readonly person: shield.ShieldedPerson;
 }
 
-type Outgoing = Omit<Payment, "from">;
+type Outgoing = Pick<Payment, "to" | "amount" | "memo">;
 
 const syncTriesMax = 50;
 const syncPauseMs = 200;

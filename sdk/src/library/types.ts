@@ -3,6 +3,7 @@ import type { Governance } from "#governance";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
 import type { Account, Receipt } from "#tx";
+import type { Grants } from "#grants";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
 import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
 
@@ -20,6 +21,7 @@ export type {
 } from "#governance";
 export type { HistoryEntry, HistoryOptions, HistoryPage, Movement, MovementKind } from "#history";
 export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#staking";
+export type { Allowance, AllowanceTerms, Grant, Grants, GrantTerms } from "#grants";
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
@@ -96,6 +98,8 @@ export interface Client {
   sendAcross(request: AcrossTransaction): Promise<AcrossOutcome>;
   /** Waits for the outcome of the cross-cluster transaction with this hash. */
   waitAcross(hash: string): Promise<AcrossOutcome>;
+  /** Permissions and fee allowances between accounts. */
+  grants(): Promise<Grants>;
   /** Opens the account in the rollup, the same one that `pyralog rollup` uses. */
   rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
   /** Checks a record's proof against the chain alone. A false one is `RECORD_PROOF_FALSE`. */
@@ -136,7 +140,7 @@ export interface ShieldedAccount {
   /** Moves coins of the public account into the pool. The account and the amount are public. */
   deposit(amount: bigint): Promise<Receipt>;
   /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */
-  pay(payment: Omit<Payment, "from" | "confirm">): Promise<Receipt>;
+  pay(payment: Pick<Payment, "to" | "amount" | "memo">): Promise<Receipt>;
   /** Pays a public address from the pool. Everything but the payer is public. */
-  withdraw(payment: Omit<Payment, "from" | "confirm">): Promise<Receipt>;
+  withdraw(payment: Pick<Payment, "to" | "amount" | "memo">): Promise<Receipt>;
 }

@@ -10,7 +10,7 @@ import {
 } from "@pyralog/circuits/rollup-wires";
 import { ClientError, simulateTx } from "#client";
 import { CommandError, refuseSecrets, type CallContext } from "#context";
-import { feeOf, gasFromText, previewOf, priceOf, withReserve } from "#tx";
+import { feeOf, gasFromText, previewOf, priceOf, withReserve, refuseGranters } from "#tx";
 import { anyOf, ownerOf, type DraftedMessage } from "./chain-message.ts";
 import { FollowedRollup } from "./followed-rollup.ts";
 import type { RollupPerson } from "./person.ts";
@@ -88,6 +88,7 @@ async function priced(context: CallContext, step: BalanceStep): Promise<DraftedM
   const messages = [anyOf(payFromBalanceWire, value)];
   const price = priceOf(context, chain);
   const draftOf = (gasLimit: bigint) => {
+    refuseGranters(context);
     const fee = feeOf(context, { chain, price, gasLimit });
     return { messages, memo, fee, gasLimit, sequence: 0n, publicKey: key.publicKey };
   };

@@ -2,7 +2,7 @@
 import { feeEnd, signIntent, type Action, type SignedIntent } from "@pyralog/circuits/accounts";
 import { operationHashOf, withQueue } from "@pyralog/circuits/rollup-reader";
 import { CommandError, usage, type CallContext } from "#context";
-import { partyText } from "#tx";
+import { partyText, refuseGranters } from "#tx";
 import { awaitOperation, refusedBySequencer } from "./await-operation.ts";
 import { agree, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { amountIn, textOf } from "./coins.ts";
@@ -46,6 +46,7 @@ export async function sendOperation(context: CallContext, plan: OperationPlan): 
   rollup.assertOpen();
   const [waiting, sequencer] = [new Waiting(context), new SequencerClient(context, rollup.id)];
   const status = await sequencer.status();
+  refuseGranters(context);
   const quoted = feeOf(context, { person, status });
   const { registration, ...sending } = await withKey(context, {
     ...plan,

@@ -4,7 +4,7 @@ import { addressOf } from "@pyralog/circuits/notes";
 import { CommandError, usage, type CallContext } from "#context";
 import { sleep } from "#platform";
 import { bothFromAmount } from "#text";
-import { feeOf, notFinal, priceOf } from "#tx";
+import { feeOf, notFinal, priceOf, refuseGranters } from "#tx";
 import type { Made } from "./build-split.ts";
 import { chooseNotes, stepsOf } from "./choose-notes.ts";
 import type { ShieldedPerson } from "./person.ts";
@@ -54,6 +54,7 @@ export function planFor(
   const { person, payment, synced } = parts;
   const { chain, name } = person;
   const price = priceOf(context, chain);
+  refuseGranters(context);
   const fees = feeOf(context, { chain, price, gasLimit: synced.pool.gas });
   if (fees.some(({ denom }) => denom !== payment.denom)) {
     throw usage(`the fee is paid out of the pool: write --fees in ${payment.denom}`);

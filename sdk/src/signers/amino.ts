@@ -51,11 +51,12 @@ export async function signAmino(
     }),
   );
   const amount = draft.fee.map((coin) => ({ ...coin, amount: String(coin.amount) }));
+  const granter = draft.feeGranter === undefined ? {} : { granter: draft.feeGranter };
   const doc = {
     chain_id: chain.chainId,
     account_number: String(accountNumber),
     sequence: String(draft.sequence),
-    fee: { amount, gas: String(draft.gasLimit) },
+    fee: { amount, gas: String(draft.gasLimit), ...granter },
     msgs,
     memo: draft.memo,
   };

@@ -4,7 +4,15 @@ import { queryPath, queryWires } from "@pyralog/contracts/wires";
 import { createRpc, fetchChain, queryApp, type FoundTx, type Rpc } from "#client";
 import type { CallContext } from "#context";
 import { addressFromText, hexFromAddress, pyr } from "#text";
-import { Account, assertHolds, awaitEthereum, withReserve, type Prepared, type Work } from "#tx";
+import {
+  Account,
+  assertHolds,
+  refuseGranters,
+  awaitEthereum,
+  withReserve,
+  type Prepared,
+  type Work,
+} from "#tx";
 import { messageOf, refusedBy, unsupported } from "./signer-error.ts";
 
 /** `window.ethereum`. */
@@ -59,6 +67,7 @@ async function prepare(
   if (ethereum === undefined) {
     throw unsupported("an Ethereum wallet cannot sign this: use Keplr, or a mnemonic");
   }
+  refuseGranters(context);
   if ((context.options.memo ?? "") !== "") throw unsupported("an Ethereum payment has no memo");
   const [chain, chainId] = await Promise.all([context.chain(), fetchChainId(context.rpc)]);
   const from = { address, name: hexFromAddress(address) };

@@ -13,10 +13,11 @@ import type { StoredKey } from "#keys";
 import { amountFromText, amountsFromText, bothFromAmount } from "#text";
 import type { Any } from "@pyralog/chain/codec";
 import { CommandError, refuseSecrets, usage, type CallContext } from "#context";
+import { execMessage, grantersOf } from "./granters.ts";
 
 /** The maximum cost of a Cosmos or Ethereum transaction. */
 export interface Priced {
-  readonly draft: Pick<TxDraft, "fee" | "gasLimit" | "memo">;
+  readonly draft: Pick<TxDraft, "fee" | "gasLimit" | "memo" | "feeGranter" | "onBehalfOf">;
   /** Gas used in simulation; undefined if the user gave the limit. */
   readonly gasSimulated: bigint | undefined;
 }
@@ -45,17 +46,23 @@ const gasMax = 2n ** 63n - 1n;
  * would fail.
  */
 export async function draftTx(context: CallContext, plan: TxPlan): Promise<DraftedTx> {
-  const { from, chain, messages, spent } = plan;
+  const { from, chain } = plan;
   const { memo = "" } = context.options;
   await refuseSecrets(context, { texts: [memo], place: "memo" });
   const { address } = context.spelled(from.address, chain.prefix);
-  const [account, balances] = await Promise.all([
+  const [granters, account, balances] = await Promise.all([
+    grantersOf(context),
     fetchAccount(context.rpc, address),
     fetchBalances(context.rpc, address),
   ]);
   if (account === undefined) throw accountUnknown(from.name, address);
+  const isOwn = granters.onBehalfOf === undefined;
+  // The simulation checks the balances of granters.
+  const spent = isOwn ? plan.spent : [];
+  const messages = isOwn ? plan.messages : [execMessage(address, plan.messages)];
   assertAffordable({ balances, spent, chain, name: from.name });
   const unpriced = {
+    ...granters,
     messages,
     memo,
     fee: [],
@@ -67,7 +74,8 @@ export async function draftTx(context: CallContext, plan: TxPlan): Promise<Draft
   const price = priceOf(context, chain);
   const { gasLimit, gasSimulated } = await gasOf(context, { ...unpriced, fee: [leastOf(price)] });
   const fee = feeOf(context, { chain, price, gasLimit });
-  assertAffordable({ balances, spent: [...spent, ...fee], chain, name: from.name });
+  const ownFee = granters.feeGranter === undefined ? fee : [];
+  assertAffordable({ balances, spent: [...spent, ...ownFee], chain, name: from.name });
   return { draft: { ...unpriced, fee, gasLimit }, ...numberOf(account), gasSimulated };
 }
 

@@ -16,13 +16,15 @@ export interface Preview {
 export function previewOf(context: CallContext, preview: Preview): readonly string[] {
   const { chain, from, drafted, doing, shown } = preview;
   const both = (coin: Coin): string => bothFromAmount(coin, chain.denominations);
-  const { fee, gasLimit, memo } = drafted.draft;
+  const { fee, gasLimit, memo, feeGranter, onBehalfOf } = drafted.draft;
   const rest = memo === "" ? " and the fee" : `, the fee and the memo ${JSON.stringify(memo)}`;
   return [
     `On ${chain.chainId}${chain.dev ? " (a development chain)" : ""}:`,
     `  ${partyText(context, { party: from, prefix: chain.prefix })}`,
+    ...(onBehalfOf === undefined ? [] : [`  on behalf of ${onBehalfOf}`]),
     ...doing.map((line) => `  ${line}`),
     `Highest fee: ${fee.length === 0 ? "none" : fee.map(both).join(" and ")}, for ${gasLimit} gas.`,
+    ...(feeGranter === undefined ? [] : [`${feeGranter} pays it from an allowance.`]),
     `Public for ever: ${shown}${rest}.`,
   ];
 }

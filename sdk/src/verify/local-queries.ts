@@ -1,11 +1,12 @@
 /** The modules' own query code, which the wallet runs on proved state in the node's place. */
-import { AssertionFailure } from "@pyralog/chain/base";
-import type { Any } from "@pyralog/chain/codec";
+import { defined } from "@pyralog/chain/base";
+import { authz, type Any } from "@pyralog/chain/codec";
 import { nativeBls } from "@pyralog/chain/crypto";
 import {
   Addresses,
   aminoJson,
   moduleAddress,
+  type BoundMessage,
   type Module,
   type QueryMethod,
 } from "@pyralog/chain/execution";
@@ -14,6 +15,7 @@ import { createBankModule, createCoinKeeper, isSendEnabled } from "@pyralog/gove
 import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
 import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createGovModule } from "@pyralog/governance/gov";
+import { createAuthzModule, createFeegrantModule } from "@pyralog/governance/grants";
 import { createMembershipModule, isAdmitted } from "@pyralog/governance/membership";
 import { createStakingKeeper, createStakingModule } from "@pyralog/governance/staking";
 
@@ -29,6 +31,9 @@ const forRollup = {
   feeCollector: moduleAddress("fee_collector"),
 };
 
+/** The node decides which message types can be granted. */
+const forGrants = { ...services, accounts: accountKeeper, messageType: () => ({ isNestable: true }) };
+
 /** Modules compare their version only with those at which they changed. */
 const newestVersion = Number.MAX_SAFE_INTEGER;
 
@@ -43,6 +48,8 @@ const modules: ReadonlyMap<string, Create> = new Map<string, Create>([
     (version) => createDistributionModule({ ...services, feeCollector: "fee_collector" }, version),
   ],
   ["gov", (version) => createGovModule(services, version)],
+  ["authz", () => createAuthzModule(forGrants)],
+  ["feegrant", () => createFeegrantModule(forGrants)],
   ["membership", (version) => createMembershipModule(staking, version)],
   ["checkpoints", () => createCheckpointsModule({ staking, bls: nativeBls, crypto: undefined })],
   ["proofkeys", async () => (await import("@pyralog/circuits/proof-keys")).createProofKeysModule()],
@@ -65,13 +72,24 @@ export async function queryMethodOf(
 
 /** The message in amino JSON, as its module writes it; undefined if it has no such form. */
 export async function aminoOf(message: Any, prefix: string): Promise<string | undefined> {
-  const { typeUrl, value } = message;
-  const created = await modules.get(moduleOf(typeUrl) ?? "")?.(newestVersion);
-  const type = created?.messages.find((each) => each.typeUrl === typeUrl);
-  const shown = type?.bind(value, new Addresses(prefix), bindNothing).amino(value);
+  const all = nestedIn(message);
+  const names = new Set(all.map(({ typeUrl }) => moduleOf(typeUrl) ?? ""));
+  const created = await Promise.all(
+    Array.from(names, async (name) => await modules.get(name)?.(newestVersion)),
+  );
+  const types = new Map(
+    created.flatMap((module) => module?.messages ?? []).map((type) => [type.typeUrl, type]),
+  );
+  if (!all.every(({ typeUrl }) => types.has(typeUrl))) return undefined;
+  const addresses = new Addresses(prefix);
+  const bind = ({ typeUrl, value }: Any): BoundMessage =>
+    defined(types.get(typeUrl), "its module is loaded").bind(value, addresses, bind);
+  const shown = bind(message).amino(message.value);
   return shown === undefined ? undefined : aminoJson(shown);
 }
 
-function bindNothing(): never {
-  throw new AssertionFailure("none of these modules nests a message");
+/** The message, and those that it executes. */
+function nestedIn(message: Any): readonly Any[] {
+  if (message.typeUrl !== `/${authz.msgExecWire.name}`) return [message];
+  return [message, ...authz.msgExecWire.decode(message.value).msgs.flatMap(nestedIn)];
 }

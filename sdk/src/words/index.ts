@@ -2,7 +2,7 @@
  * Describes messages in plain words, from a table that each module's file here adds to. Unknown
  * messages are shown field by field, so that nobody signs something unreadable.
  */
-import { keyWire, type Any, type Message } from "@pyralog/chain/codec";
+import { authz, feegrant, keyWire, type Any, type Message } from "@pyralog/chain/codec";
 import { govWires } from "@pyralog/governance/gov";
 import { acrossSentences } from "./across.ts";
 import { bankSentences } from "./bank.ts";
@@ -10,6 +10,7 @@ import { computeSentences } from "./compute.ts";
 import { checkpointSentences } from "./checkpoints.ts";
 import { contractSentences } from "./contracts.ts";
 import { govSentences } from "./gov.ts";
+import { grantSentences } from "./grants.ts";
 import { proofKeySentences } from "./proof-keys.ts";
 import { rollupSentences } from "./rollup.ts";
 import { fieldsText } from "./unknown.ts";
@@ -25,6 +26,7 @@ export {
   withoutPoint,
   withPoint,
 } from "@pyralog/chain/proto-json";
+export { allowanceWords, authorizationWords, unpack } from "./grants.ts";
 export { optionNames } from "./gov.ts";
 export type { Speaker } from "./sentence.ts";
 export { fieldsText } from "./unknown.ts";
@@ -34,6 +36,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...bankSentences,
     ...stakingSentences,
     ...govSentences,
+    ...grantSentences({ wordsOf, typeOf: knownMessage }),
     ...acrossSentences,
     ...contractSentences,
     ...shieldedSentences,
@@ -53,6 +56,9 @@ export function knownMessage(typeUrl: string): Message<object> | undefined {
 const nested: ReadonlyMap<string, Message<object>> = new Map<string, Message<object>>([
   ["/cosmos.crypto.ed25519.PubKey", keyWire],
   [`/${govWires.textProposalWire.name}`, govWires.textProposalWire],
+  ...[...authz.authorizationWires, ...feegrant.allowanceWires].map(
+    (type) => [`/${type.name}`, type] as const,
+  ),
 ]);
 
 export function knownType(typeUrl: string): Message<object> | undefined {

@@ -4,6 +4,8 @@ import type { CoinMessage, Message } from "@pyralog/chain/codec";
 export interface Speaker {
   /** Formats as `1.5 PYR (1500000000000000000apyr)`, or briefly as `1.5 PYR`. */
   readonly amount: (coin: { readonly denom: string; readonly amount: bigint }) => string;
+  /** How many `MsgExec` enclose the message. */
+  readonly depth?: number;
 }
 
 export interface Sentence {

@@ -79,7 +79,7 @@ describe("a local network", function () {
       (await fetch(`${node().rest}/cosmos/${path}`)).text();
     await delegateWithCosmjs(node().rpc, async () => {
       const grants = await rest(`authz/v1beta1/grants/granter/${granter}`);
-      assert.match(grants, /SendAuthorization".*"amount": ?"6".*"2096-10-02T07:06:40Z"/s);
+      assert.match(grants, /SendAuthorization".*"amount": ?"6".*"2036-07-18T13:20:00Z"/s);
       const allowance = await rest(`feegrant/v1beta1/allowance/${granter}/${grantee}`);
       assert.match(allowance, /BasicAllowance".*"9000000000000000"/s);
     });

@@ -1,6 +1,7 @@
 /** Defines the command line, and maps each subcommand to its implementation. */
 export { defineContract } from "./contract.ts";
 export { defineData } from "./data.ts";
+export { defineAuthz, defineFeegrant } from "./delegated.ts";
 export { defineCluster, defineGov } from "./gov.ts";
 export { defineCeremony, defineProver } from "./proving.ts";
 export { defineProof } from "./proof.ts";

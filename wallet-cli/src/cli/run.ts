@@ -35,6 +35,7 @@ export function run(
       await commands.refuseSecrets(context, { texts: [beacon, root, signers], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
+      commands.assertDelegable(context, nameOf(command));
       const verified = await commands.verifyIfAsked(context, nameOf(command));
       await act({ commands, context: verified, args, own: command.opts() });
     });

@@ -28,6 +28,8 @@ export { listInDoubt, resolveInDoubt } from "./cluster/in-doubt.ts";
 export { skipBlocks } from "./cluster/skip-blocks.ts";
 export { joinNetwork, leaveNetwork, showCluster } from "./cluster/join.ts";
 export { listClusters } from "./cluster/list.ts";
+export { assertDelegable } from "./grants/delegable.ts";
+export * from "./grants/verbs.ts";
 export { tryOut } from "./gov/try.ts";
 export { propose } from "./gov/propose.ts";
 export { listProposals, showProposal, showRules, showTally } from "./gov/show.ts";

@@ -99,8 +99,8 @@ function revokeMessage(services: GrantServices): MessageType {
     wire: authz.msgRevokeWire,
     response: emptyResponseWire("cosmos.authz.v1beta1.MsgRevokeResponse"),
     parse(wire, addresses): Id {
-      const { typeUrl } = requireMessageType(wire.msgTypeUrl, services);
-      return { ...parseParties(wire, { addresses, services }), typeUrl };
+      requireMessageType(wire.msgTypeUrl, services);
+      return { ...parseParties(wire, { addresses, services }), typeUrl: wire.msgTypeUrl };
     },
     aminoName: "cosmos-sdk/MsgRevoke",
     amino: ({ granter, grantee, msgTypeUrl }) => ({ grantee, granter, msg_type_url: msgTypeUrl }),

@@ -35,7 +35,7 @@ export async function delegateWithCosmjs(
     });
   const [owner, hot] = [await connect(alice.secretKey), await connect(bob.secretKey)];
   const { granter, grantee } = parties;
-  const grant = { authorization: sendLimit(10n), expiration: { seconds: 4_000_000_000n } };
+  const grant = { authorization: sendLimit(10n), expiration: { seconds: 2_100_000_000n } };
   const granting = [
     { typeUrl: "/cosmos.authz.v1beta1.MsgGrant", value: { ...parties, grant } },
     {

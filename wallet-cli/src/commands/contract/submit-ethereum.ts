@@ -16,7 +16,13 @@ import { amountFromText, amountsFromText } from "@pyralog/sdk/text";
 import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import type { Actor } from "../tx/act.ts";
-import { assertAffordable, gasFromText, previewOf, withReserve } from "@pyralog/sdk/tx";
+import {
+  assertAffordable,
+  gasFromText,
+  previewOf,
+  withReserve,
+  refuseGranters,
+} from "@pyralog/sdk/tx";
 import { submitFormed } from "../tx/submit-tx.ts";
 import { reasonOf } from "./reason.ts";
 
@@ -35,6 +41,7 @@ export async function submitEthereum(
   const { actor, call, spoken, doing } = action;
   const { chain, name } = actor;
   const { rpc, options } = context;
+  refuseGranters(context);
   if (options.memo !== undefined) throw usage("contracts read no memo: leave --memo out");
   const [{ nonce: sequence }, balances, terms] = await Promise.all([
     fetchContract(rpc, actor.bytes),

@@ -10,15 +10,18 @@ import { submitTx } from "./submit-tx.ts";
 
 export interface Actor {
   readonly chain: Chain;
+  /** The key that signs. */
   readonly name: string;
+  /** The account that acts: that key's, or the one of `--on-behalf-of`. */
   readonly bytes: Uint8Array;
   readonly address: string;
 }
 
 export async function actorOf(context: Context): Promise<Actor> {
   const chain = await context.chain();
-  const { name, address: bytes } = context.keystore.show(context.fromName());
+  const { name } = context.keystore.show(context.fromName());
   context.assertUsable(name, chain);
+  const { address: bytes } = context.party(context.options.onBehalfOf ?? name, chain.prefix);
   return { chain, name, bytes, address: context.spelled(bytes, chain.prefix).address };
 }
 

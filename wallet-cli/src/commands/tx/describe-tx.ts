@@ -14,10 +14,10 @@ type Display = (amount: Amount) => string;
 export function describeTx(bytes: Uint8Array, display: Display): readonly string[] {
   const raw = txRawWire.decode(bytes);
   const body = txBodyWire.decode(raw.bodyBytes);
-  const fee = authInfoWire.decode(raw.authInfoBytes).fee?.amount ?? [];
+  const { amount: fee = [], granter = "" } = authInfoWire.decode(raw.authInfoBytes).fee ?? {};
   return [
     ...body.messages.map((message) => describeMessage(message, display)),
-    `fee   ${describeCoins(fee, display)}`,
+    `fee   ${describeCoins(fee, display)}${granter === "" ? "" : `, paid by ${plain(granter)}`}`,
     ...(body.memo === "" ? [] : [`memo  ${JSON.stringify(plain(body.memo))}`]),
   ];
 }
@@ -25,7 +25,7 @@ export function describeTx(bytes: Uint8Array, display: Display): readonly string
 /** A payment is shown with sender and recipient; other messages as in the signer's preview. */
 function describeMessage(message: Any, display: Display): string {
   if (message.typeUrl !== "/cosmos.bank.v1beta1.MsgSend") {
-    return `does  ${wordsOf(message, { amount: display })}`;
+    return `does  ${plain(wordsOf(message, { amount: display }))}`;
   }
   const { fromAddress, toAddress, amount } = msgSendWire.decode(message.value);
   return `send  ${describeCoins(amount, display)} from ${fromAddress} to ${toAddress}`;

@@ -1,7 +1,7 @@
 import { sendMessage, type Coin } from "@pyralog/sdk/client";
 import { amountsFromText, bothFromAmount } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
-import { draftTx, partyText, previewOf, refuseLostRecipient } from "@pyralog/sdk/tx";
+import { accountOf, draftTx, partyText, previewOf, refuseLostRecipient } from "@pyralog/sdk/tx";
 import { submitTx } from "./submit-tx.ts";
 
 export async function sendTx(
@@ -16,7 +16,7 @@ export async function sendTx(
   const amount = amountsFromText(options.amount, denominations);
   await refuseLostRecipient(context, { to, chain });
   const message = sendMessage({
-    from: context.spelled(from.address, prefix).address,
+    from: await accountOf(context, context.options.onBehalfOf ?? from.name),
     to: context.spelled(to.address, prefix).address,
     amount,
   });

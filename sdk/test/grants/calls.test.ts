@@ -1,0 +1,75 @@
+import assert from "node:assert/strict";
+import { describe, it } from "mocha";
+import { alice, aminoSigner, bob, carol, sendMessage } from "@pyralog/testnet/kit";
+import { wordsOf } from "#words";
+import { exec } from "../../../governance/test/grants/granting.ts";
+import { createClient } from "../../src/library/create-client.ts";
+import { accountFromPhrase, accountFromSigner, createPhrase } from "../../src/library/keys.ts";
+import { WholeChain } from "../client/a-whole-chain.ts";
+
+describe("client.grants()", () => {
+  it("lets an account without coins pay for another, with sponsored fees", async () => {
+    const phrase = createPhrase();
+    const [from, user] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
+    const client = await createClient(new WholeChain([from.address, alice.address]));
+    const grants = await client.grants();
+    const [toUser, expires] = [{ from, grantee: user.address }, new Date("2099-01-01")];
+    await grants.grantFees({ ...toUser, limit: 10n ** 17n, expires });
+    await grants.grant({ ...toUser, permission: "send", limit: 10n });
+    const acting = { from: user, feeGranter: from.address, onBehalfOf: from.address };
+    await client.pay({ ...acting, to: bob.address, amount: 3n });
+    const send = { "@type": "/cosmos.bank.v1beta1.MsgSend", from_address: from.address };
+    const amount = [{ denom: "apyr", amount: "4" }];
+    await grants.execute({ ...acting, messages: [{ ...send, to_address: bob.address, amount }] });
+    assert.deepEqual(
+      [await client.balance(bob.address), await client.balance(user.address)],
+      [7n, 0n],
+    );
+    assert.deepEqual(
+      (await grants.list(user.address)).map(({ limit }) => limit),
+      [3n],
+    );
+    const [allowance] = await grants.allowances(from.address);
+    assert.deepEqual(allowance?.expires, expires);
+    assert.ok((allowance?.limit ?? 10n ** 17n) < 10n ** 17n);
+    await grants.revoke({ ...toUser, permission: "send" });
+    await grants.revokeFees(toUser);
+    assert.deepEqual(await grants.list(user.address), []);
+    await assert.rejects(
+      client.pay({ ...acting, to: bob.address, amount: 1n }),
+      /fee-grant not found/,
+    );
+  });
+});
+
+describe("a signer of amino JSON", () => {
+  it("grants, and executes with a sponsored fee", async () => {
+    const client = await createClient(new WholeChain([alice.address, carol.address]));
+    const from = await accountFromSigner(aminoSigner(alice));
+    const user = await accountFromSigner(aminoSigner(bob));
+    const grants = await client.grants();
+    await grants.grantFees({ from, grantee: bob.address });
+    await grants.grant({ from, grantee: bob.address, permission: "delegate", allow: ["c1"] });
+    const acting = { from: user, feeGranter: alice.address, onBehalfOf: alice.address };
+    await (await client.staking()).delegate({ ...acting, validator: "c1", amount: 5n });
+    assert.equal(await client.balance(bob.address), 0n);
+  });
+});
+
+describe("MsgExec in words", () => {
+  const speaker = { amount: ({ amount }: { amount: bigint }): string => `${amount} coins` };
+  const sending = sendMessage(alice, { to: carol });
+
+  it("names the account that acts", () => {
+    const words = `on behalf of ${alice.address}, sends 5 coins to ${carol.address}`;
+    assert.equal(wordsOf(exec(bob, sending), speaker), words);
+  });
+
+  it("stops at a depth that the chain refuses", () => {
+    const deep = Array.from({ length: 50 }).reduce(
+      (inner: typeof sending) => exec(bob, inner),
+      sending,
+    );
+    assert.match(wordsOf(deep, speaker), /more deeply nested messages$/);
+  });
+});
