@@ -58,7 +58,10 @@ export function checkList(items: readonly string[]): void {
 }
 
 /** @throws TxError `UNKNOWN_REQUEST` */
-export function requireMessageType(typeUrl: string, services: GrantServices): Pick<MessageType, "isNestable"> {
+export function requireMessageType(
+  typeUrl: string,
+  services: GrantServices,
+): Pick<MessageType, "isNestable"> {
   const type = services.messageType(typeUrl);
   if (type !== undefined) return type;
   throw new TxError(refusals.UNKNOWN_REQUEST, `${typeUrl.slice(0, 128)} doesn't exist`);

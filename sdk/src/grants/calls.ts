@@ -1,9 +1,9 @@
 /** `client.grants()`. Addresses are `pyr1…` or `0x…`. */
 import type { Any } from "@pyralog/chain/codec";
-import { sendAction, senderOf, type Sending } from "#actions";
+import { senderOf, type Sending } from "#actions";
 import { fetchValidators, type Rpc } from "#client";
 import { contextOf, type CallContext } from "#context";
-import { accountOf, findOperator, receiptOf, type Receipt } from "#tx";
+import { accountOf, findOperator, receiptOf, transact, type Receipt } from "#tx";
 import { anyFromJson, knownType } from "#words";
 import * as build from "./messages.ts";
 import { fetchAllowances, fetchGrants, type Allowance, type Grant } from "./queries.ts";
@@ -35,7 +35,7 @@ export function openGrants(rpc: Rpc): Grants {
     const granter = await senderOf(context, request);
     const grantee = await accountOf(context, request.grantee);
     const messages = await messagesOf({ granter, grantee }, context);
-    return receiptOf(await sendAction(context, { ...request, messages, spent: [] }));
+    return receiptOf(await transact(context, { ...request, messages, spent: [] }));
   };
   return {
     list: async (address) => fetchGrants(rpc, await accountOf(contextOf(rpc), address)),
@@ -52,7 +52,7 @@ export function openGrants(rpc: Rpc): Grants {
         anyFromJson({ json, known: knownType, path: `messages[${index}]` }),
       );
       const work = { ...request, messages, spent: [] };
-      return receiptOf(await sendAction(contextOf(rpc, request), work));
+      return receiptOf(await transact(contextOf(rpc, request), work));
     },
     allowances: async (address) => fetchAllowances(rpc, await accountOf(contextOf(rpc), address)),
     grantFees: (request) => send(request, (parties) => [build.allowanceMessage(parties, request)]),

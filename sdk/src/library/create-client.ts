@@ -1,7 +1,14 @@
 /** The library's client: as `pyralog tx send`, but without stored keys, settings or output. */
 import type { Action } from "#actions";
 import { fetchBalances, sendMessage, type Rpc } from "#client";
-import { accountOf, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
+import {
+  accountOf,
+  assertAccount,
+  findByHash,
+  receiptOf,
+  refuseLostRecipient,
+  transact,
+} from "#tx";
 import { contextOf, partyOf, type CallContext, type Prover } from "#context";
 import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import { assertAmount, pyr } from "#text";

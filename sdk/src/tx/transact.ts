@@ -20,6 +20,10 @@ export interface Sending {
   readonly memo?: string;
   /** Gets the highest fee before anything is signed. `false` ends the call: `REFUSED_BY_USER`. */
   readonly confirm?: (preview: { readonly fee: bigint }) => boolean | Promise<boolean>;
+  /** The account whose allowance pays the fee. */
+  readonly feeGranter?: string;
+  /** The account that acts, under its grant to `from`. */
+  readonly onBehalfOf?: string;
 }
 
 const timeoutMs = 60_000;

@@ -32,7 +32,11 @@ const forRollup = {
 };
 
 /** The node decides which message types can be granted. */
-const forGrants = { ...services, accounts: accountKeeper, messageType: () => ({ isNestable: true }) };
+const forGrants = {
+  ...services,
+  accounts: accountKeeper,
+  messageType: () => ({ isNestable: true }),
+};
 
 /** Modules compare their version only with those at which they changed. */
 const newestVersion = Number.MAX_SAFE_INTEGER;

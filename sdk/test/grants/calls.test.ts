@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { alice, aminoSigner, bob, carol, sendMessage } from "@pyralog/testnet/kit";
+import { accountFromSigner } from "#signers";
 import { wordsOf } from "#words";
 import { exec } from "../../../governance/test/grants/granting.ts";
 import { createClient } from "../../src/library/create-client.ts";
-import { accountFromPhrase, accountFromSigner, createPhrase } from "../../src/library/keys.ts";
+import { accountFromPhrase, createPhrase } from "../../src/library/keys.ts";
 import { WholeChain } from "../client/a-whole-chain.ts";
 
 describe("client.grants()", () => {
