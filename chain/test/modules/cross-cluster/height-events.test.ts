@@ -11,6 +11,7 @@ import {
 import { etcd } from "@pyralog/chain/codec";
 import { decodeTxResult, encodeTxResult } from "@pyralog/chain/types";
 import { alice, aPerson, bob, chainId, coins, crypto, sendMessage } from "@pyralog/testnet/kit";
+import { exec, generic, grant, sendUrl } from "../../../../governance/test/grants/granting.ts";
 import { agentOf, AcrossChain, clusters, secretOf } from "./an-across-chain.ts";
 
 /** A block of these transactions, and what is read of it once its results were stored. */
@@ -66,6 +67,20 @@ describe("the cross-cluster events of a height", () => {
         undefined,
       );
     }
+  });
+
+  it("hold a submission inside MsgExec as its granter's, under a grant of that type only", () => {
+    const across = new AcrossChain();
+    const delegated = (typeUrl: string): HeightEvents["submitted"] => {
+      eventsOf(across, [signed(across, alice, grant([alice, bob], generic(typeUrl)))]);
+      const message = exec(bob, sendMessage(bob, { to: alice }), exec(bob, across.submission()));
+      return eventsOf(across, [signed(across, bob, message)]).submitted;
+    };
+    assert.deepEqual(delegated(sendUrl), []);
+    assert.deepEqual(
+      delegated(across.submission().typeUrl).map(({ sender }) => sender),
+      clusters.map(() => alice.bytes),
+    );
   });
 
   it("hold answers and outcomes, also where the deadline decided", () => {
