@@ -80,7 +80,7 @@ function permission(packed: Any, speaker: Speaker): string {
   }
   const send = unpack(authz.sendWire, packed);
   if (send !== undefined) {
-    const to = send.allowList.join(" or ") || "anybody";
+    const to = send.allowList.length > 0 ? send.allowList.join(" or ") : "anybody";
     return `send up to ${coinsText(send.spendLimit, speaker)} of its coins to ${to}`;
   }
   const stake = unpack(authz.stakeWire, packed);
@@ -92,8 +92,9 @@ function permission(packed: Any, speaker: Speaker): string {
 function staking(stake: MessageValue<typeof authz.stakeWire>, speaker: Speaker): string {
   const { maxTokens, allowList, denyList, authorizationType: type } = stake;
   const amount = maxTokens ? `up to ${coinsText([maxTokens], speaker)}` : "any amount";
-  const except = denyList?.address.length ? ` except ${denyList.address.join(" and ")}` : "";
-  const validators = allowList?.address.join(" or ") || `any validator${except}`;
+  const [allowed, denied] = [allowList?.address ?? [], denyList?.address ?? []];
+  const except = denied.length > 0 ? ` except ${denied.join(" and ")}` : "";
+  const validators = allowed.length > 0 ? allowed.join(" or ") : `any validator${except}`;
   const [verb, preposition] = stakeVerbs.get(type) ?? ["stake", "with"];
   return `${verb} ${amount} of its coins ${preposition} ${validators}`;
 }

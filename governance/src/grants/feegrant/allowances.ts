@@ -170,7 +170,8 @@ function parsePeriod({ seconds, nanos }: feegrant.PeriodicAllowance["period"]): 
 function spend(limit: Coins, { fee, name }: { readonly fee: Coins; readonly name: string }): Coins {
   const left = remainder(limit, fee);
   if (left !== undefined) return left;
-  const detail = `${name}: the fee is ${coinsToText(fee)}, with ${coinsToText(limit) || "0"} left`;
+  const rest = limit.length > 0 ? coinsToText(limit) : "nothing";
+  const detail = `${name}: the fee is ${coinsToText(fee)}, with ${rest} left`;
   throw new TxError(feegrantRefusals.FEE_LIMIT_EXCEEDED, detail);
 }
 

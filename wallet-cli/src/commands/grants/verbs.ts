@@ -80,7 +80,10 @@ export async function listDelegated(
   );
   context.output.answer({
     json: { address, [kind]: all.map(toJson) },
-    text: lines.map(plain).join("\n") || `${address} has given and received no ${kind}.`,
+    text:
+      all.length > 0
+        ? lines.map(plain).join("\n")
+        : `${address} has given and received no ${kind}.`,
   });
 }
 
