@@ -66,7 +66,10 @@ describe("an authorization", () => {
     const { events } = chain.deliver(bob, exec(bob, pay(7n)));
     assert.equal(chain.balance(carol), funds + 7n);
     const transfer = events.findLast(({ type }) => type === "transfer");
-    assert.ok(transfer?.attributes.some(({ key }) => key === "authz_msg_index"));
+    assert.equal(
+      transfer?.attributes.some(({ key }) => key === "authz_msg_index"),
+      true,
+    );
     const value = msgBurnWire.encode({ fromAddress: alice.address, amount: coins(1n) });
     const burn = { typeUrl: `/${msgBurnWire.name}`, value };
     fails(chain.deliver(bob, exec(bob, pay(1n), burn)), /^authz\/2 /);

@@ -48,12 +48,15 @@ export function exec(grantee: Party, ...msgs: AnyMessage[]): AnyMessage {
 }
 
 export function basic(limit?: bigint, until?: bigint): AnyMessage {
-  return anyOf(BasicAllowance, { spendLimit: limit ? coins(limit) : [], ...at(until) });
+  return anyOf(BasicAllowance, {
+    spendLimit: limit === undefined ? [] : coins(limit),
+    ...at(until),
+  });
 }
 
 export function periodic(terms: { each: bigint; seconds: bigint; total?: bigint }): AnyMessage {
   return anyOf(PeriodicAllowance, {
-    basic: { spendLimit: terms.total ? coins(terms.total) : [] },
+    basic: { spendLimit: terms.total === undefined ? [] : coins(terms.total) },
     period: { seconds: terms.seconds, nanos: 0 },
     periodSpendLimit: coins(terms.each),
   });

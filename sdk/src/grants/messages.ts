@@ -13,7 +13,7 @@ export interface Parties {
 
 /** Amounts are in apyr. */
 export interface GrantTerms {
-  /** `vote`, `send`, `delegate`, `undelegate`, `redelegate`, `withdraw`, or a message's type URL. */
+  /** `vote`, `send`, `delegate`, `undelegate`, `redelegate`, `withdraw`, or a type URL. */
   readonly permission: string;
   /** The total that may be sent or staked. `send` needs one. */
   readonly limit?: bigint | undefined;

@@ -21,7 +21,7 @@ export interface Schema {
   readonly packed?: ReadonlyMap<string, Message<object>>;
 }
 
-export interface DescribedFile {
+interface DescribedFile {
   readonly encoded: Uint8Array;
   readonly imports: readonly string[];
 }
