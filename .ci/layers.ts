@@ -62,7 +62,7 @@ export const layers: readonly (readonly string[])[] = [
   ["sdk/platform"],
   ["sdk/client", "sdk/keys", "sdk/text", "sdk/words"],
   ["sdk/changes", "sdk/context"],
-  ["sdk/files", "sdk/verify"],
+  ["sdk/contracts", "sdk/files", "sdk/verify"],
   ["sdk/tx"],
   ["sdk/actions"],
   ["sdk/history", "sdk/staking"],

@@ -17,7 +17,7 @@ const inputs = [
 ];
 const buildsKept = 4;
 /** Reached through the modules' index files, but never used by the page. */
-const unused = /^(?:node:|ethers$)/;
+const unused = /^node:/;
 
 const [, , wanted] = process.argv;
 const folder = wanted === undefined ? await cached() : await build(resolve(wanted));

@@ -36,6 +36,7 @@ const pages = new Map<string, Page>([
     "governance",
     { name: "Governance", needs: "chain", load: () => import("./views/governance.tsx") },
   ],
+  ["contracts", { name: "Contracts", needs: "chain", load: () => import("./views/contracts.tsx") }],
   [
     "rollup",
     {

@@ -41,6 +41,7 @@ export function share(part: bigint, whole: bigint): number {
 
 export function percent(value: number): string {
   if (value > 0 && value < 0.001) return "under 0.1%";
+  if (value > 0.999 && value < 1) return "over 99.9%";
   return `${Number((value * 100).toFixed(1))}%`;
 }
 
@@ -64,4 +65,8 @@ export function byteSize(bytes: number): string {
   const power = Math.min(Math.floor(Math.log10(Math.max(bytes, 1)) / 3), 4);
   const unit = ["B", "kB", "MB", "GB", "TB"][power];
   return `${Number((bytes / 1_000 ** power).toFixed(1))} ${unit}`;
+}
+
+export function capitalised(text: string): string {
+  return text.charAt(0).toUpperCase() + text.slice(1);
 }

@@ -1,13 +1,13 @@
 /** Describes transactions and messages as the wallet does. Loaded on demand, since it is large. */
-import { decode } from "@ethereumjs/rlp";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { authInfoWire, txBodyWire, txRawWire, type Any } from "@pyralog/chain/codec";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
+import { nativeCallWords } from "@pyralog/sdk/actions";
+import { decodeEthereumTx, describeTx as sentencesOf, isEthereum } from "@pyralog/sdk/history";
 import { hexFromAddress, plain } from "@pyralog/sdk/text";
 import { fieldsText, jsonFromAny, knownType, wordsOf } from "@pyralog/sdk/words";
-import { amounts, exactAmount } from "../format.ts";
-import { denom } from "./head.ts";
-import { nativeWords } from "./native-contracts.ts";
+import { amounts, capitalised, exactAmount } from "../format.ts";
+import { chain, denom } from "./head.ts";
 
 export interface Said {
   readonly words: string;
@@ -20,16 +20,38 @@ export interface Described {
   readonly memo: string;
   readonly fee: string;
   readonly ethereumHash?: string;
+  /** Unless the transaction has no data, or calls the chain's own staking or voting. */
+  readonly call?: Call | undefined;
 }
 
-const cosmosStart = 0x0a;
+export interface Call {
+  readonly contract: string;
+  readonly data: Uint8Array;
+  readonly value: bigint;
+}
 
-/** `data` is the transaction's result. A block may contain bytes that do not decode. */
-export function describeTx({ tx, data }: { tx: Uint8Array; data: Uint8Array }): Described {
+/** `data` is the transaction's result. */
+type Executed = { readonly tx: Uint8Array; readonly data: Uint8Array };
+
+/** A contract call is decoded if an ABI has it. Only then is the ABI coder loaded. */
+export async function describeFully(found: Executed): Promise<Described> {
+  const described = describeTx(found);
+  const { call } = described;
+  if (call === undefined) return described;
+  const { callWords } = await import("./contracts.ts");
+  const words = await callWords(call.contract, call.data).catch(() => undefined);
+  if (words === undefined) return described;
+  const paid = exactAmount({ denom: denom(), amount: call.value });
+  const whole = call.value === 0n ? words : `${words}, and pays it ${paid}`;
+  return { ...described, messages: [{ words: whole, json: "" }] };
+}
+
+/** A block may contain bytes that do not decode. */
+function describeTx(found: Executed): Described {
   try {
-    return tx[0] === cosmosStart ? describeCosmos(tx) : describeEthereum(tx, data);
+    return isEthereum(found.tx) ? describeEthereum(found) : describeCosmos(found.tx);
   } catch {
-    const words = `Holds ${tx.length} bytes that cannot be decoded`;
+    const words = `Holds ${found.tx.length} bytes that cannot be decoded`;
     return { messages: [{ words, json: "" }], memo: "", fee: "unknown" };
   }
 }
@@ -39,7 +61,7 @@ export function say(message: Any): Said {
     const words = plain(wordsOf(message, { amount: exactAmount }));
     const isKnown = knownType(message.typeUrl) !== undefined;
     const json = isKnown ? JSON.stringify(jsonFromAny(message, knownType), undefined, 2) : "";
-    return { words: words.charAt(0).toUpperCase() + words.slice(1), json };
+    return { words: capitalised(words), json };
   } catch {
     return { words: plain(`${message.typeUrl} ${fieldsText(message.value)}`), json: "" };
   }
@@ -52,37 +74,16 @@ function describeCosmos(tx: Uint8Array): Described {
   return { messages: messages.map(say), memo, fee: amounts(fee) };
 }
 
-function describeEthereum(tx: Uint8Array, data: Uint8Array): Described {
-  const [type = 0] = tx;
-  const isLegacy = type >= 0xc0;
-  const fields = decode(isLegacy ? tx : tx.subarray(1));
-  // Each later transaction type has one more field before the recipient.
-  const at = isLegacy ? 3 : Math.min(3 + type, 5);
-  const [to, value, input] = [at, at + 1, at + 2].map((index) => {
-    const field = fields[index];
-    return field instanceof Uint8Array ? field : new Uint8Array(0);
-  });
-  const { contract, price, gasUsed, hash } = ethereumResultWire.decode(data);
-  const paid = exactAmount({ denom: denom(), amount: numberFrom(value) });
-  const words =
-    to === undefined || to.length === 0
-      ? `Creates the contract ${hexFromAddress(contract)}`
-      : callWords(to, { paid, input: input ?? new Uint8Array(0) });
-  const fee = exactAmount({ denom: denom(), amount: BigInt(price) * gasUsed });
+function describeEthereum(found: Executed): Described {
+  const { to, value, data } = decodeEthereumTx(found.tx);
+  const { price, gasUsed, hash } = ethereumResultWire.decode(found.data);
+  const [words = ""] = sentencesOf(found, chain()).sentences;
+  const isCall = to.length > 0 && data.length > 0 && !nativeCallWords({ to, data }, chain());
   return {
-    messages: [{ words, json: "" }],
+    messages: [{ words: capitalised(words), json: "" }],
     memo: "",
-    fee,
+    fee: exactAmount({ denom: denom(), amount: BigInt(price) * gasUsed }),
     ethereumHash: `0x${hexFromBytes(hash)}`,
+    call: isCall ? { contract: hexFromAddress(to), data, value } : undefined,
   };
-}
-
-function callWords(to: Uint8Array, { paid, input }: { paid: string; input: Uint8Array }): string {
-  if (input.length === 0) return `Sends ${paid} to ${hexFromAddress(to)}`;
-  const other = `Calls ${hexFromAddress(to)} with ${input.length} bytes of data and ${paid}`;
-  return nativeWords(numberFrom(to), input) ?? other;
-}
-
-function numberFrom(bytes: Uint8Array = new Uint8Array(0)): bigint {
-  return BigInt(`0x0${hexFromBytes(bytes)}`);
 }

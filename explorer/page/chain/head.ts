@@ -19,6 +19,8 @@ const recentMax = 100;
 
 export const described = signal<Chain | undefined>(undefined);
 export const isCatchingUp = signal(false);
+/** The oldest block that the node has. */
+export const firstHeight = signal(1n);
 /** Newest first, without gaps. */
 export const recent = signal<readonly BlockRow[]>([]);
 export const height = computed(() => recent.value[0]?.height ?? 0n);
@@ -60,6 +62,7 @@ export async function followChain(): Promise<void> {
   const isRewound = chain().dev && status.height < height.value;
   if (status.chainId !== chain().chainId || isRewound) location.reload();
   isCatchingUp.value = status.catchingUp;
+  firstHeight.value = status.firstHeight;
   addBlocks(await fetchSince(height.value, status.height));
   if (unindexed === undefined || !(await isIndexed(unindexed))) return;
   txHeight.value = unindexed;

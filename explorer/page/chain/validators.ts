@@ -1,22 +1,14 @@
 /** The validators, shared by all pages, and who signed the latest blocks. */
 import { signal } from "@preact/signals";
-import { hexFromBytes } from "@pyralog/chain/base";
-import { bondStatus, keyWire, type StakingValidatorMessage } from "@pyralog/chain/codec";
-import { ed25519Address } from "@pyralog/chain/crypto";
-import { fetchValidators } from "@pyralog/sdk/client";
+import { bytesFromHex } from "@pyralog/chain/base";
+import { listValidators, type Validator as Listed } from "@pyralog/sdk/staking";
 import { bech32FromAddress } from "@pyralog/sdk/text";
 import { named, short } from "../format.ts";
 import { call, chain, height, rpc, txHeight } from "./head.ts";
 
-export interface Validator {
-  readonly operator: string;
-  readonly name: string;
-  /** In upper-case hex. */
-  readonly consensus: string;
+/** Its name is sanitised, and never empty. */
+export interface Validator extends Listed {
   readonly consensusBech32: string;
-  readonly stake: bigint;
-  readonly commission: number;
-  readonly status: "active" | "inactive" | "jailed";
 }
 
 export interface Signed {
@@ -33,40 +25,32 @@ let loadedFor = "";
 export async function followValidators(): Promise<void> {
   const version = `${txHeight.value} ${height.value / 10n}`;
   if (version === loadedFor) return;
-  const all = (await fetchValidators(rpc())).map(validatorFrom);
-  validators.value = all.toSorted((one, other) =>
-    one.stake === other.stake
-      ? one.name.localeCompare(other.name)
-      : Number(other.stake - one.stake),
-  );
+  validators.value = (await listValidators(rpc()))
+    .map(validatorFrom)
+    .toSorted(
+      (one, other) => Number(other.stake - one.stake) || one.name.localeCompare(other.name),
+    );
   loadedFor = version;
 }
 
-function validatorFrom(message: StakingValidatorMessage): Validator {
-  const { operatorAddress: operator, consensusPubkey: key, description, commission } = message;
-  const address =
-    key === undefined ? new Uint8Array(0) : ed25519Address(keyWire.decode(key.value).key);
-  const bonded = message.status === bondStatus.bonded ? "active" : "inactive";
+function validatorFrom(listed: Listed): Validator {
+  const consensus = bytesFromHex(listed.consensusAddress.toLowerCase());
   return {
-    operator,
-    name: named(description.moniker, short(operator)),
-    consensus: hexFromBytes(address).toUpperCase(),
-    consensusBech32: bech32FromAddress(address, `${chain().prefix}valcons`),
-    stake: BigInt(message.tokens),
-    commission: Number(commission.commissionRates.rate) / 1e18,
-    status: message.jailed ? "jailed" : bonded,
+    ...listed,
+    name: named(listed.name, short(listed.operator)),
+    consensusBech32: bech32FromAddress(consensus, `${chain().prefix}valcons`),
   };
 }
 
 export function bondedStake(): bigint {
-  const active = (validators.value ?? []).filter(({ status }) => status === "active");
+  const active = (validators.value ?? []).filter(({ status }) => status === "bonded");
   return active.reduce((sum, { stake }) => sum + stake, 0n);
 }
 
 /** Finds a validator by its operator address, or its consensus address in hex or bech32. */
 export function findValidator(address: string): Validator | undefined {
-  return validators.value?.find(({ operator, consensus, consensusBech32 }) =>
-    [operator, consensus, consensusBech32].includes(address),
+  return validators.value?.find(({ operator, consensusAddress, consensusBech32 }) =>
+    [operator, consensusAddress, consensusBech32].includes(address),
   );
 }
 

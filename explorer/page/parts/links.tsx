@@ -20,7 +20,11 @@ export function TxLink({ hash }: { hash: string }): VNode {
 export function AccountLink({ address }: { address: string }): VNode {
   const { name, operator = address } = findValidator(address) ?? {};
   return (
-    <a class={name === undefined ? "mono" : ""} href={href("accounts", operator)} title={address}>
+    <a
+      class={name === undefined ? "mono" : ""}
+      href={href(name === undefined ? "accounts" : "validators", operator)}
+      title={address}
+    >
       <bdi>{name ?? short(address)}</bdi>
     </a>
   );

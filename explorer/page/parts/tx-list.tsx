@@ -1,14 +1,14 @@
+import { searchTxs, type FoundTx } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { useRef, useState } from "preact/hooks";
 import type { Described } from "../chain/describe.ts";
-import { height, txHeight } from "../chain/head.ts";
-import { latestQuery, searchTxs, type TxRow } from "../chain/search-txs.ts";
-import { counted } from "../format.ts";
+import { firstHeight, height, rpc, txHeight } from "../chain/head.ts";
+import { count, counted } from "../format.ts";
 import { Badge, Pager, Table, type Column } from "./layout.tsx";
 import { BlockLink, TxLink, Words } from "./links.tsx";
 import { Await, useLoad } from "./load.tsx";
 
-type Row = TxRow & Described;
+type Row = FoundTx & Described;
 
 const wordsMax = 240;
 const columns: readonly Column<Row>[] = [
@@ -18,8 +18,8 @@ const columns: readonly Column<Row>[] = [
 ];
 
 /** The transactions that match a query, or all, the newest first. With `first`, only so many. */
-export function TxList(props: { query?: string; empty: string; first?: number }): VNode {
-  const { query, first } = props;
+export function TxList(props: { query?: string; empty?: string; first?: number }): VNode {
+  const { query, first, empty = noTransactions() } = props;
   const [page, setPage] = useState(1);
   // New blocks move the first page only.
   const top = useRef(0n);
@@ -29,10 +29,11 @@ export function TxList(props: { query?: string; empty: string; first?: number })
     async () => {
       if (page === 1) top.current = height.value;
       const asked = query ?? (await latestQuery(top.current, page * size));
-      const { rows, total } = await searchTxs(asked, { page, size });
-      if (rows.length === 0) return { total, rows: [] };
-      const { describeTx } = await import("../chain/describe.ts");
-      return { total, rows: rows.map((row) => ({ ...row, ...describeTx(row) })) };
+      const { txs, total } = await searchTxs(rpc(), { query: asked, page, size });
+      if (txs.length === 0) return { total, rows: [] };
+      const { describeFully } = await import("../chain/describe.ts");
+      const rows = txs.map(async (found) => ({ ...found, ...(await describeFully(found)) }));
+      return { total, rows: await Promise.all(rows) };
     },
     // Before the first blocks arrive the search is empty, and must not pass for the answer.
     { key: `${page} ${query} ${isReady}`, version: page === 1 && txHeight.value },
@@ -41,7 +42,7 @@ export function TxList(props: { query?: string; empty: string; first?: number })
     <Await of={isReady ? loaded : {}}>
       {({ rows, total }) => (
         <>
-          <Table rows={rows} columns={columns} keyOf={({ hash }) => hash} empty={props.empty} />
+          <Table rows={rows} columns={columns} keyOf={({ hash }) => hash} empty={empty} />
           {first === undefined && (
             <Pager
               back={page > 1 && (() => setPage(page - 1))}
@@ -56,11 +57,28 @@ export function TxList(props: { query?: string; empty: string; first?: number })
   );
 }
 
-function Summary({ row: { messages, isFailed } }: { row: Row }): VNode {
+function noTransactions(): string {
+  if (firstHeight.value <= 1n) return "No transactions yet.";
+  return `No transactions since block ${count(firstHeight.value)}, the oldest that this node has.`;
+}
+
+/**
+ * A query for the blocks up to `top` that hold more than `wanted` transactions, or for all of them.
+ * A search counts every match, so one over the whole chain would take ever longer.
+ */
+async function latestQuery(top: bigint, wanted: number): Promise<string> {
+  for (let blocks = 16n; ; blocks *= 8n) {
+    const query = `tx.height>${top > blocks ? top - blocks : 0n} AND tx.height<=${top}`;
+    if (top <= blocks || (await searchTxs(rpc(), { query, page: 1, size: 1 })).total > wanted)
+      return query;
+  }
+}
+
+function Summary({ row: { messages, code } }: { row: Row }): VNode {
   const words = messages[0]?.words ?? "Has no message";
   return (
     <>
-      {isFailed && <Badge tone="bad">Failed</Badge>}{" "}
+      {code !== 0 && <Badge tone="bad">Failed</Badge>}{" "}
       <Words text={words.length > wordsMax ? `${words.slice(0, wordsMax)}…` : words} />
       {messages.length > 1 && <span class="muted"> and {messages.length - 1} more</span>}
     </>

@@ -1,57 +1,46 @@
-import { fetchBalances, fetchUnbondings } from "@pyralog/sdk/client";
+import { fetchBalances, fetchContract, fetchUnbondings } from "@pyralog/sdk/client";
 import { bech32FromAddress, hexFromAddress } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
-import { useState } from "preact/hooks";
-import { parseAddress } from "../chain/address.ts";
 import { chain, denom, height, rpc, slowHeight } from "../chain/head.ts";
-import { searchTxs } from "../chain/search-txs.ts";
 import { validatorName } from "../chain/validators.ts";
 import { exactAmount, tokens } from "../format.ts";
+import { ByAddress } from "../parts/by-address.tsx";
+import { History } from "../parts/history.tsx";
+import { Holdings } from "../parts/holdings.tsx";
 import { Ago, Card, Facts, Title } from "../parts/layout.tsx";
 import { AccountLink } from "../parts/links.tsx";
-import { Await, Problem, useLoad } from "../parts/load.tsx";
+import { Await, useLoad } from "../parts/load.tsx";
 import { Stakes } from "../parts/stakes.tsx";
-import { TxList } from "../parts/tx-list.tsx";
 import { VerdictBadge, VerdictNote } from "../parts/verdict.tsx";
-import { messageOf } from "../site.ts";
+import { href } from "../route.ts";
 
 export function View({ argument }: { argument: string }): VNode {
-  try {
-    return <Account bytes={parseAddress(argument)} />;
-  } catch (error) {
-    return (
-      <>
-        <Title text="Account" />
-        <Problem text={messageOf(error).replace(/; write .*$/, ".")} />
-      </>
-    );
-  }
+  return (
+    <ByAddress title="Account" text={argument}>
+      {(bytes) => <Account bytes={bytes} />}
+    </ByAddress>
+  );
 }
 
 function Account({ bytes }: { bytes: Uint8Array }): VNode {
   const address = bech32FromAddress(bytes, chain().prefix);
   const operator = bech32FromAddress(bytes, `${chain().prefix}valoper`);
   const name = validatorName(operator);
-  const [chosen, setSent] = useState<boolean | undefined>(undefined);
-  const signed = useLoad(() => searchTxs(`message.sender='${address}'`, { page: 1, size: 1 }));
-  const isSent = chosen ?? signed.value?.total !== 0;
-  const tabs = (
-    <div class="tabs">
-      <button aria-pressed={isSent} onClick={() => setSent(true)}>
-        Signed
-      </button>
-      <button aria-pressed={!isSent} onClick={() => setSent(false)}>
-        Received
-      </button>
-    </div>
+  const { value: contract } = useLoad(() => fetchContract(rpc(), bytes));
+  const operates = (
+    <>
+      Operates the validator <AccountLink address={operator} />
+    </>
   );
-  const query = `${isSent ? "message.sender" : "transfer.recipient"}='${address}'`;
   return (
     <>
-      <Title
-        text="Account"
-        about={name === undefined ? undefined : `Operates the validator ${name}`}
-      />
+      <Title text="Account" about={name === undefined ? undefined : operates} />
+      {contract !== undefined && contract.code.length > 0 && (
+        <p class="notice info">
+          This account is a contract.{" "}
+          <a href={href("contracts", hexFromAddress(bytes))}>See its calls and events</a>
+        </p>
+      )}
       <div class="pair uneven">
         <Balance address={address} bytes={bytes} />
         <Card title="Address">
@@ -64,17 +53,12 @@ function Account({ bytes }: { bytes: Uint8Array }): VNode {
           />
         </Card>
       </div>
+      <Holdings address={address} />
       <Card title="Stake">
         <Stakes address={address} />
         <Unbondings address={address} />
       </Card>
-      <Card title="Transactions" aside={tabs}>
-        <TxList
-          key={query}
-          query={query}
-          empty={`This account has ${isSent ? "signed" : "received"} nothing.`}
-        />
-      </Card>
+      <History address={address} />
     </>
   );
 }

@@ -74,7 +74,7 @@ function Chain({ clusters }: { clusters: VNode | false }): VNode {
           <BlockTable rows={blocks.slice(0, rowsShown)} isBrief />
         </Card>
         <Card title="Latest transactions" aside={<a href={href("txs")}>All transactions</a>}>
-          <TxList first={rowsShown} empty="No transactions yet." />
+          <TxList first={rowsShown} />
         </Card>
       </div>
     </>
@@ -83,9 +83,9 @@ function Chain({ clusters }: { clusters: VNode | false }): VNode {
 
 function Signing(): VNode {
   const { value: signed } = useLoad(() => fetchSigned(5), { version: height.value });
-  const active = validators.value?.filter(({ status }) => status === "active");
+  const active = validators.value?.filter(({ status }) => status === "bonded");
   const online = active?.filter(
-    ({ consensus }) => signed?.some(({ signers }) => signers.has(consensus)) === true,
+    ({ consensusAddress }) => signed?.some(({ signers }) => signers.has(consensusAddress)) === true,
   );
   return (
     <Stat label="Validators signing" note={`${tokens(bondedStake())} staked`}>

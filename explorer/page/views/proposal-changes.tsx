@@ -7,7 +7,7 @@ import { knownType } from "@pyralog/sdk/words";
 import type { VNode } from "preact";
 import { say } from "../chain/describe.ts";
 import { chain, rpc } from "../chain/head.ts";
-import { count, counted, exactAmount } from "../format.ts";
+import { capitalised, count, counted, exactAmount } from "../format.ts";
 import { Card, Facts, Table, type Column } from "../parts/layout.tsx";
 import { Words } from "../parts/links.tsx";
 import { Await, Problem, useLoad } from "../parts/load.tsx";
@@ -38,7 +38,7 @@ function Trial({ id }: { id: bigint }): VNode {
   const loaded = useLoad(async () => {
     const { failedReason, changes } = await tryProposal(rpc(), { proposalId: id, messages: [] });
     const lines = changeWords(changes, { amount: exactAmount, prefix: chain().prefix });
-    return { failedReason, rows: lines.map((line, at) => ({ ...line, at })) };
+    return { failedReason, rows: lines.map((line, at) => ({ ...shortened(line), at })) };
   });
   return (
     <Await of={loaded}>
@@ -64,16 +64,28 @@ function Trial({ id }: { id: bigint }): VNode {
   );
 }
 
+/** Cuts two amounts' decimals shortly after the first digit in which they differ. */
+function shortened(line: ChangeWords): ChangeWords {
+  const { what, before, after } = line;
+  if (![before, after].every((text) => /^[\d,]+(?:\.\d+)? [A-Z]+$/.test(text))) return line;
+  const places = [2, 4, 6, 8, 10, 12, 14].find((each) => cut(before, each) !== cut(after, each));
+  return { what, before: cut(before, (places ?? 16) + 2), after: cut(after, (places ?? 16) + 2) };
+}
+
 /** The state before a past proposal is gone, so all the parameters that it named are shown. */
 function Parameters({ message: { typeUrl, value: bytes } }: { message: Any }): VNode | null {
   const wire = typeUrl.endsWith(".MsgUpdateParams") ? knownType(typeUrl) : undefined;
   if (wire === undefined) return null;
   const fields = [...fieldWords(wire, { bytes, speaker: { amount: exactAmount } })]
     .filter(([name]) => name !== "authority")
-    .map(([name, words]) => [name.charAt(0).toUpperCase() + name.slice(1), plain(words)]);
+    .map(([name, words]) => [capitalised(name), plain(words)]);
   return (
     <div class="parameters">
       <Facts of={Object.fromEntries(fields)} />
     </div>
   );
+}
+
+function cut(amount: string, places: number): string {
+  return amount.replace(new RegExp(`(\\.\\d{${places}})\\d+`), "$1…");
 }

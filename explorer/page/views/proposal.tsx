@@ -1,12 +1,7 @@
 /** One proposal: its text, its tally against the rules, what it would change, and the vote. */
 import { govWires } from "@pyralog/governance/gov";
-import {
-  fetchDelegations,
-  fetchProposal,
-  fetchTally,
-  fetchVotingRules,
-  queryApp,
-} from "@pyralog/sdk/client";
+import { fetchDelegations, fetchProposal, fetchTally, fetchVotingRules } from "@pyralog/sdk/client";
+import { fetchVote } from "@pyralog/sdk/governance";
 import { plain } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { useMemo } from "preact/hooks";
@@ -21,6 +16,7 @@ import { outsideLink } from "../parts/outside-link.ts";
 import { href } from "../route.ts";
 import { ask, voteNames, wallet } from "../wallet/state.ts";
 import { Changes } from "./proposal-changes.tsx";
+import { Voters } from "./proposal-votes.tsx";
 
 interface Standing {
   readonly proposal: govWires.Proposal;
@@ -77,6 +73,9 @@ export function Proposal({ id }: { id: bigint }): VNode {
             </div>
             <div class="column">
               <Tally {...standing} />
+              {standing.proposal.status !== deposit && (
+                <Voters id={id} isOpen={standing.proposal.status === voting} />
+              )}
             </div>
           </div>
         )}
@@ -168,14 +167,9 @@ function Vote({ id }: { id: bigint }): VNode {
   const { value: own } = useLoad(
     async () => {
       if (voter === "") return undefined;
-      const query = { path: "/cosmos.gov.v1.Query/Vote", method: govWires.queryWires.Vote };
-      // The query is refused for an account that has not voted.
-      const cast = await queryApp(rpc(), { ...query, request: { proposalId: id, voter } }).catch(
-        () => undefined,
-      );
-      const names = cast?.vote.options.map(({ option }) => voteNames.get(option));
+      const cast = await fetchVote(rpc(), { id, voter });
       return {
-        voted: names?.join(", "),
+        voted: cast && Object.keys(cast.weights).join(", "),
         hasStake: (await fetchDelegations(rpc(), voter)).length > 0,
       };
     },

@@ -1,10 +1,9 @@
 import { base64FromBytes, bytesFromHex } from "@pyralog/chain/base";
-import { findTx } from "@pyralog/sdk/client";
+import { findTx, searchTxs } from "@pyralog/sdk/client";
 import { isAddressLike } from "@pyralog/sdk/text";
 import type { VNode } from "preact";
 import { useEffect } from "preact/hooks";
 import { call, rpc } from "../chain/head.ts";
-import { searchTxs } from "../chain/search-txs.ts";
 import { validators } from "../chain/validators.ts";
 import { Card, Empty, Title } from "../parts/layout.tsx";
 import { Await, useLoad } from "../parts/load.tsx";
@@ -35,14 +34,14 @@ async function find(text: string): Promise<string | null> {
   if (hash !== undefined) return findHash(hash);
   if (/^#?\d[\d,]{0,17}$/.test(text)) return href("blocks", BigInt(text.replaceAll(/\D/g, "")));
   const named = validators.value?.find(({ name }) => name === text);
-  if (named !== undefined) return href("accounts", named.operator);
+  if (named !== undefined) return href("validators", named.operator);
   return isAddressLike(text) ? href("accounts", text) : null;
 }
 
 async function findHash(hash: string): Promise<string | null> {
   if ((await findTx(rpc(), hash)) !== undefined) return href("txs", hash.toUpperCase());
   const query = `ethereum_tx.hash='0x${hash.toLowerCase()}'`;
-  const [ethereum] = (await searchTxs(query, { page: 1, size: 1 })).rows;
+  const [ethereum] = (await searchTxs(rpc(), { query, page: 1, size: 1 })).txs;
   if (ethereum !== undefined) return href("txs", ethereum.hash);
   const block = (await call("block_by_hash", { hash: base64FromBytes(bytesFromHex(hash)) })).get(
     "block",

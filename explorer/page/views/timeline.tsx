@@ -1,10 +1,9 @@
 /** A cross-cluster transaction as the steps of its two-phase commit. */
 import { acrossWires } from "@pyralog/chain/modules";
-import { fetchAcross } from "@pyralog/sdk/client";
+import { fetchAcross, searchTxs, type FoundTx } from "@pyralog/sdk/client";
 import type { ComponentChildren, VNode } from "preact";
 import { useRef } from "preact/hooks";
 import { height, rpc } from "../chain/head.ts";
-import { searchTxs, type TxRow } from "../chain/search-txs.ts";
 import { count, counted, exactAmount } from "../format.ts";
 import { Card, type Tone } from "../parts/layout.tsx";
 import { AccountLink, BlockLink, TxLink, Words } from "../parts/links.tsx";
@@ -44,15 +43,15 @@ export function Timeline({ id }: { id: bigint }): VNode {
   );
 }
 
-async function voteTx(id: bigint, operator: string): Promise<TxRow | undefined> {
+async function voteTx(id: bigint, operator: string): Promise<FoundTx | undefined> {
   if (!/^\w+$/.test(operator)) return undefined;
   const query = `across_answer.id='${id}' AND across_answer.cluster='${operator}'`;
-  return (await searchTxs(query, { page: 1, size: 1 })).rows[0];
+  return (await searchTxs(rpc(), { query, page: 1, size: 1 })).txs[0];
 }
 
 function Vote(props: {
   cluster: acrossWires.Participant;
-  tx: TxRow | undefined;
+  tx: FoundTx | undefined;
   across: Across;
 }): VNode {
   const { cluster, tx, across } = props;

@@ -1,14 +1,17 @@
-import { findTx, type FoundTx } from "@pyralog/sdk/client";
+import { explainRefusal } from "@pyralog/sdk/actions";
+import { fetchBlocks, findTx, type FoundTx } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
-import { describeTx } from "../chain/describe.ts";
-import { rpc, txHeight } from "../chain/head.ts";
+import { describeFully, type Described } from "../chain/describe.ts";
+import { chain, rpc, txHeight } from "../chain/head.ts";
 import { count } from "../format.ts";
-import { Badge, Card, Empty, Facts, Title } from "../parts/layout.tsx";
+import { Badge, Card, Empty, Facts, Title, When } from "../parts/layout.tsx";
 import { AccountLink, BlockLink } from "../parts/links.tsx";
 import { Await, useLoad } from "../parts/load.tsx";
 import { Messages } from "../parts/messages.tsx";
 import { TxList } from "../parts/tx-list.tsx";
 import { Timeline } from "./timeline.tsx";
+
+type Shown = FoundTx & Described & { readonly time: string | undefined };
 
 const timelinesMax = 5;
 
@@ -18,7 +21,7 @@ export function View({ argument }: { argument: string }): VNode {
     <>
       <Title text="Transactions" about="The newest first." />
       <Card>
-        <TxList empty="No transactions yet." />
+        <TxList />
       </Card>
     </>
   );
@@ -26,7 +29,15 @@ export function View({ argument }: { argument: string }): VNode {
 
 function Transaction({ hash }: { hash: string }): VNode {
   const loaded = useLoad(
-    async () => (/^[\da-f]{64}$/i.test(hash) ? ((await findTx(rpc(), hash)) ?? null) : null),
+    async () => {
+      const found = /^[\da-f]{64}$/i.test(hash) ? await findTx(rpc(), hash) : undefined;
+      if (found === undefined) return null;
+      const [described, [block]] = await Promise.all([
+        describeFully(found),
+        fetchBlocks(rpc(), { from: found.height, to: found.height }),
+      ]);
+      return { ...found, ...described, time: block?.time };
+    },
     { version: txHeight.value },
   );
   const missing = (
@@ -42,8 +53,8 @@ function Transaction({ hash }: { hash: string }): VNode {
   );
 }
 
-function Found({ found }: { found: FoundTx }): VNode {
-  const { messages, memo, fee, ethereumHash } = describeTx(found);
+function Found({ found }: { found: Shown }): VNode {
+  const { messages, ethereumHash } = found;
   const values = (type: string, name: string): readonly string[] =>
     found.events
       .filter((event) => event.type === type)
@@ -55,7 +66,6 @@ function Found({ found }: { found: FoundTx }): VNode {
   const status = (
     <Badge tone={isFailed ? "bad" : "good"}>{isFailed ? "Failed" : "Succeeded"}</Badge>
   );
-  const gas = `${count(found.gasUsed)} of ${count(found.gasWanted)}`;
   return (
     <>
       <Card title="What it does" aside={status}>
@@ -64,24 +74,41 @@ function Found({ found }: { found: FoundTx }): VNode {
       {[...ids].slice(0, timelinesMax).map((id) => (
         <Timeline key={id} id={BigInt(id)} />
       ))}
-      <Card title="Details">
-        <Facts
-          of={{
-            Error: isFailed ? found.log : undefined,
-            From: sender === undefined ? undefined : <AccountLink address={sender} />,
-            Block: <BlockLink height={found.height} />,
-            Memo: memo === "" ? undefined : <bdi class="text">{memo}</bdi>,
-            Fee: fee,
-            Gas: ethereumHash === undefined ? gas : undefined,
-            "Ethereum hash": ethereumHash === undefined ? undefined : <code>{ethereumHash}</code>,
-          }}
-        />
-        <details class="note">
-          <summary>Events ({found.events.length})</summary>
-          <pre>{found.events.map(eventText).join("\n")}</pre>
-        </details>
-      </Card>
+      {ethereumHash !== undefined && <Contracts found={found} />}
+      <Details found={found} sender={sender} />
     </>
+  );
+}
+
+function Contracts({ found: { call, data } }: { found: Shown }): VNode {
+  const loaded = useLoad(() => import("./tx-contract.tsx"));
+  return (
+    <Await of={loaded}>{({ ContractWork }) => <ContractWork call={call} result={data} />}</Await>
+  );
+}
+
+function Details({ found, sender }: { found: Shown; sender: string | undefined }): VNode {
+  const { memo, fee, ethereumHash, time } = found;
+  const gas = `${count(found.gasUsed)} of ${count(found.gasWanted)}`;
+  return (
+    <Card title="Details">
+      <Facts
+        of={{
+          Error: found.code === 0 ? undefined : explainRefusal(found.log, chain().denominations),
+          From: sender === undefined ? undefined : <AccountLink address={sender} />,
+          Time: time === undefined ? undefined : <When ms={Date.parse(time)} />,
+          Block: <BlockLink height={found.height} />,
+          Memo: memo === "" ? undefined : <bdi class="text">{memo}</bdi>,
+          Fee: fee,
+          Gas: ethereumHash === undefined ? gas : undefined,
+          "Ethereum hash": ethereumHash === undefined ? undefined : <code>{ethereumHash}</code>,
+        }}
+      />
+      <details class="note">
+        <summary>Events ({found.events.length})</summary>
+        <pre>{found.events.map(eventText).join("\n")}</pre>
+      </details>
+    </Card>
   );
 }
 

@@ -1,36 +1,81 @@
+import { bech32FromAddress } from "@pyralog/sdk/text";
+import { fetchStakingTerms } from "@pyralog/sdk/staking";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { height } from "../chain/head.ts";
+import { chain, rpc, txHeight } from "../chain/head.ts";
 import {
   bondedStake,
-  fetchSigned,
+  findValidator,
   uptimeBlocks,
   validators,
   type Signed,
   type Validator,
 } from "../chain/validators.ts";
-import { percent, share, tokens } from "../format.ts";
-import { Badge, Bar, Card, Pager, Table, Title, type Column } from "../parts/layout.tsx";
+import { duration, percent, share, tokens } from "../format.ts";
+import { Bar, Card, Empty, Pager, Stat, Table, Title, type Column } from "../parts/layout.tsx";
 import { AccountLink } from "../parts/links.tsx";
 import { Loading, useLoad } from "../parts/load.tsx";
 import { Stakes } from "../parts/stakes.tsx";
+import { ByAddress } from "../parts/by-address.tsx";
+import { StatusBadge, Uptime, useSigned } from "../parts/uptime.tsx";
 import { ask, wallet } from "../wallet/state.ts";
+import { Profile } from "./validator.tsx";
 
 const pageSize = 25;
 
-export function View(): VNode {
+export function View({ argument }: { argument: string }): VNode {
+  if (argument === "") return <List />;
+  return (
+    <ByAddress title="Validator" text={argument}>
+      {(bytes) => <One operator={bech32FromAddress(bytes, `${chain().prefix}valoper`)} />}
+    </ByAddress>
+  );
+}
+
+function One({ operator }: { operator: string }): VNode {
+  const validator = findValidator(operator);
+  if (validator !== undefined) return <Profile validator={validator} />;
+  if (validators.value === undefined) return <Loading />;
+  return (
+    <>
+      <Title text="Validator" about={<code>{operator}</code>} />
+      <Card>
+        <Empty>This account operates no validator.</Empty>
+      </Card>
+    </>
+  );
+}
+
+function Terms(): VNode {
+  const { value: terms } = useLoad(() => fetchStakingTerms(rpc()), { version: txHeight.value });
+  const active = validators.value?.filter(({ status }) => status === "bonded").length;
+  return (
+    <div class="stats">
+      <Stat
+        label="Staked"
+        note={terms && `With ${active} of at most ${terms.validatorsMax} validators`}
+      >
+        {tokens(bondedStake())}
+      </Stat>
+      <Stat label="Yield" note="A year, at today's inflation, before commission">
+        {terms === undefined ? "–" : percent(terms.yield)}
+      </Stat>
+      <Stat label="Unbonding time" note="Until undelegated stake is free">
+        {terms === undefined ? "–" : duration(terms.unbondingSeconds)}
+      </Stat>
+    </div>
+  );
+}
+
+function List(): VNode {
   const [page, setPage] = useState(0);
-  const { value: signed = [] } = useLoad(() => fetchSigned(uptimeBlocks), {
-    version: height.value,
-  });
+  const signed = useSigned();
   const all = validators.value;
   const end = (page + 1) * pageSize;
   return (
     <>
-      <Title
-        text="Validators"
-        about={`${tokens(bondedStake())} is staked. Delegate to earn rewards and to vote.`}
-      />
+      <Title text="Validators" about="Delegate to earn rewards and to vote." />
+      <Terms />
       {wallet.value !== undefined && (
         <Card title="Your stake">
           <Stakes address={wallet.value.address} />
@@ -60,17 +105,15 @@ export function View(): VNode {
 
 function columnsFor(signed: readonly Signed[], bonded: bigint): readonly Column<Validator>[] {
   const power = ({ stake, status }: Validator): number =>
-    status === "active" ? share(stake, bonded) : 0;
+    status === "bonded" ? share(stake, bonded) : 0;
   return [
     {
       name: "Validator",
       look: "wide",
-      cell: ({ operator, status }) => (
+      cell: (validator) => (
         <span>
-          <AccountLink address={operator} />{" "}
-          {status !== "active" && (
-            <Badge tone={status === "jailed" ? "bad" : "plain"}>{status}</Badge>
-          )}
+          <AccountLink address={validator.operator} />{" "}
+          {validator.status !== "bonded" && <StatusBadge validator={validator} />}
         </span>
       ),
     },
@@ -85,6 +128,7 @@ function columnsFor(signed: readonly Signed[], bonded: bigint): readonly Column<
       ),
     },
     { name: "Commission", look: "number", cell: ({ commission }) => percent(commission) },
+    { name: "Yield", look: "number", cell: (validator) => percent(validator.yield) },
     {
       name: `Last ${uptimeBlocks} blocks`,
       cell: (validator) => <Uptime validator={validator} signed={signed} />,
@@ -102,25 +146,4 @@ function columnsFor(signed: readonly Signed[], bonded: bigint): readonly Column<
       ),
     },
   ];
-}
-
-function Uptime({ validator, signed }: { validator: Validator; signed: readonly Signed[] }): VNode {
-  const has = ({ signers }: Signed): boolean => signers.has(validator.consensus);
-  const present = signed.filter(has).length;
-  if (signed.length === 0 || (present === 0 && validator.status !== "active"))
-    return <span class="muted">–</span>;
-  return (
-    <span class="gauge">
-      <span class="uptime" role="img" aria-label={`Signed ${present} of ${signed.length} blocks`}>
-        {signed.map((block) => (
-          <i
-            key={String(block.height)}
-            class={has(block) ? "" : "missed"}
-            title={`Block ${block.height}`}
-          />
-        ))}
-      </span>
-      {percent(present / signed.length)}
-    </span>
-  );
 }
