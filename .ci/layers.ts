@@ -69,7 +69,7 @@ export const layers: readonly (readonly string[])[] = [
   ["sdk/governance"],
   ["sdk/data", "sdk/signers", "sdk/shield", "sdk/rollup"],
   ["sdk/across", "sdk/actors", "sdk/commitments"],
-  ["sdk/grants"],
+  ["sdk/grants", "sdk/purchase"],
   ["sdk/library"],
   ["wallet-cli/keystore", "wallet-cli/render"],
   ["wallet-cli/commands", "node/commands"],

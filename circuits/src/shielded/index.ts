@@ -6,7 +6,7 @@ import type { Module } from "@pyralog/chain/execution";
 import { exportGenesis, initGenesis } from "./genesis.ts";
 import { shieldedMessages, type ShieldedServices } from "./handler.ts";
 import { shieldedInvariants } from "./invariants.ts";
-import { shieldedQueries } from "./queries.ts";
+import { reservationsQuery, shieldedQueries } from "./queries.ts";
 import { keyReaderOf, moveKeyToRegistry } from "./proof-key.ts";
 import { growTree } from "./tree.ts";
 
@@ -23,7 +23,7 @@ export function createShieldedModule(services: ShieldedServices, version = 3): M
   return {
     name: "shielded",
     messages: shieldedMessages(services, version),
-    queries: shieldedQueries(readKey),
+    queries: [...shieldedQueries(readKey), ...(version >= 3 ? [reservationsQuery] : [])],
     accounts: [{ name: "shielded", permissions: [] }],
     invariants: shieldedInvariants(services),
     initGenesis(context, genesis) {

@@ -62,17 +62,18 @@ export const shieldedQueries = (readKey: KeyReader): readonly QueryMethod[] => [
       return { transfers, total };
     },
   }),
-  defineWalkingQuery({
-    path: path("Reservations"),
-    wires: queryWires.Reservations,
-    *answer({ store }, { pagination: request }) {
-      const { items, pagination } = yield* paginate({
-        store,
-        prefix: reservationsPrefix,
-        request,
-        take: (_, value) => reservationWire.decode(value),
-      });
-      return { reservations: items, pagination };
-    },
-  }),
 ];
+
+export const reservationsQuery: QueryMethod = defineWalkingQuery({
+  path: path("Reservations"),
+  wires: queryWires.Reservations,
+  *answer({ store }, { pagination: request }) {
+    const { items, pagination } = yield* paginate({
+      store,
+      prefix: reservationsPrefix,
+      request,
+      take: (_, value) => reservationWire.decode(value),
+    });
+    return { reservations: items, pagination };
+  },
+});

@@ -8,5 +8,6 @@ export {
   type Transaction,
 } from "./outcome.ts";
 export { feesOf, idIn } from "./fees.ts";
+export { readsIn, unreadableIn, type Read, type Reader } from "./reads.ts";
 export { readStep, stepsFromText, txnFromSteps, Words, type Step } from "./steps.ts";
-export { anyFromSubmission, createSubmission, type Submission } from "./submission.ts";
+export { anyFromSubmission, createSubmission, type Asked, type Submission } from "./submission.ts";

@@ -25,6 +25,8 @@ export interface Asked {
   readonly heights: bigint;
   /** The public key to which read values are encrypted; empty if none are wanted. */
   readonly replyKey: Uint8Array;
+  /** Shows a shielded payment to one of the parts' clusters. */
+  readonly disclosed?: { readonly cluster: string; readonly disclosure: acrossWires.Disclosure };
   readonly crypto: Crypto;
 }
 
@@ -32,26 +34,34 @@ export interface Submission {
   readonly message: acrossWires.MsgSubmit;
   /** In the order of the parts. */
   readonly clusters: readonly membershipWires.Cluster[];
+  /** The one that `disclosed` names. */
+  readonly paid: membershipWires.Cluster | undefined;
 }
 
 /** @throws CommandError `USAGE` naming the cluster that cannot take part */
 export async function createSubmission(context: CallContext, asked: Asked): Promise<Submission> {
-  const { chain, sender, parts, payments, heights } = asked;
+  const { chain, sender, parts, payments, heights, disclosed } = asked;
   const entries = await fetchClusters(context.rpc);
-  const clusters = parts.map(({ cluster: text }) =>
-    withAgent(findOperator(context, { noun: "cluster", text, entries, chain })),
-  );
+  const named = (text: string): membershipWires.Cluster =>
+    findOperator(context, { noun: "cluster", text, entries, chain });
+  const clusters = parts.map(({ cluster }) => withAgent(named(cluster)));
   if (new Set(clusters).size < clusters.length) throw usage("name each cluster once");
+  const paid = disclosed && named(disclosed.cluster);
+  if (paid !== undefined && !clusters.includes(paid)) {
+    throw usage(`the payment is for ${paid.name}, which has no part in the transaction`);
+  }
   const message = {
     sender: context.spelled(sender, chain.prefix).address,
     parts: clusters.map((cluster, index) => {
       const { txn } = defined(parts[index], "each cluster has a part");
-      return { cluster: cluster.operator, sealed: seal(txn, { ...asked, cluster }) };
+      const disclosure = cluster === paid ? disclosed?.disclosure : undefined;
+      const part = { txn, replyKey: asked.replyKey, disclosure };
+      return { cluster: cluster.operator, sealed: seal(part, { ...asked, cluster }) };
     }),
     payments: payments.map(({ to, amount }) => ({ to, amount: amount.map(coinToWire) })),
     deadline: chain.height + heights,
   };
-  return { message, clusters };
+  return { message, clusters, paid };
 }
 
 function withAgent(cluster: membershipWires.Cluster): membershipWires.Cluster {
@@ -63,21 +73,18 @@ function withAgent(cluster: membershipWires.Cluster): membershipWires.Cluster {
 }
 
 function seal(
-  txn: etcd.TxnRequest,
+  part: acrossWires.PartPlain,
   to: Asked & { readonly cluster: membershipWires.Cluster },
 ): Uint8Array {
-  const { cluster, crypto, chain, sender, replyKey } = to;
-  return sealPart(
-    { txn, replyKey, disclosure: undefined },
-    {
-      crypto,
-      publicKey: cluster.encryptionKey,
-      entropy: randomBytes(32),
-      chainId: chain.chainId,
-      sender: createAddress(sender),
-      cluster: createAddress(bytesFromBech32(cluster.operator).bytes),
-    },
-  );
+  const { cluster, crypto, chain, sender } = to;
+  return sealPart(part, {
+    crypto,
+    publicKey: cluster.encryptionKey,
+    entropy: randomBytes(32),
+    chainId: chain.chainId,
+    sender: createAddress(sender),
+    cluster: createAddress(bytesFromBech32(cluster.operator).bytes),
+  });
 }
 
 function coinToWire({ denom, amount }: Coin): { readonly denom: string; readonly amount: string } {

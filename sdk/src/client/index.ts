@@ -31,7 +31,7 @@ export {
 export { fetchGasPrice } from "./queries/fetch-gas-price.ts";
 export { fetchPeerCount } from "./queries/fetch-peer-count.ts";
 export { fetchRound, type Round } from "./queries/fetch-round.ts";
-export { fetchPool, fetchTransfers } from "./queries/fetch-shielded.ts";
+export { fetchPool, fetchReservations, fetchTransfers } from "./queries/fetch-shielded.ts";
 export {
   fetchCommission,
   fetchDelegations,

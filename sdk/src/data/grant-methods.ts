@@ -6,6 +6,8 @@ type Grants = ReturnType<typeof etcd.grantsResponseWire.decode>;
 
 export const grantMethods = {
   grant: method("Grant", etcd.grantRequestWire),
+  /** A node that knows no prices refuses this method, where it would grant for free. */
+  grantPriced: method("GrantPriced", etcd.grantRequestWire),
   revoke: method("Revoke", etcd.revokeRequestWire),
   list: method("Grants", etcd.grantsRequestWire),
   skipBlocks: method("SkipBlocks", etcd.skipBlocksRequestWire),

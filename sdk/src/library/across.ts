@@ -11,6 +11,7 @@ import {
   stepsFromText,
   txnFromSteps,
   type Submission,
+  type Transaction,
 } from "#across";
 import { CommandError, partyOf, type CallContext } from "#context";
 import { Account, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
@@ -70,57 +71,61 @@ export async function sendAcross(
   ];
   const found = await transact(context, { from, messages: [anyFromSubmission(submission)], spent });
   const names = namesOf(submission.clusters);
-  return outcomeOf(context, { found, names, heights: request.heights ?? heightsDefault });
+  return (await outcomeOf(context, { found, names, heights: heightsOf(request) })).told;
 }
 
 export async function waitAcross(context: CallContext, hash: string): Promise<AcrossOutcome> {
-  const found = await findByHash(context, hash);
-  const names = namesOf(await fetchClusters(context.rpc));
-  return outcomeOf(context, { found, names, heights: heightsDefault });
+  return (await findOutcome(context, hash)).told;
 }
 
-async function outcomeOf(
+export async function findOutcome(context: CallContext, hash: string): Promise<Concluded> {
+  const found = await findByHash(context, hash);
+  const names = namesOf(await fetchClusters(context.rpc));
+  return outcomeOf(context, { found, names, heights: heightsOf({}) });
+}
+
+export interface Concluded {
+  readonly told: AcrossOutcome;
+  readonly decided: Transaction;
+  readonly names: ReadonlyMap<string, string>;
+}
+
+export async function outcomeOf(
   context: CallContext,
-  submitted: {
-    readonly found: FoundTx;
-    readonly names: ReadonlyMap<string, string>;
-    readonly heights: number;
-  },
-): Promise<AcrossOutcome> {
+  submitted: Pick<Concluded, "names"> & { readonly found: FoundTx; readonly heights: bigint },
+): Promise<Concluded> {
   const { found, names, heights } = submitted;
   const receipt = receiptOf(found);
   const id = idIn(found);
-  const decided = await awaitOutcome(context, { id, names, heights: BigInt(heights) }).catch(
-    (cause: unknown) => {
-      if (!(cause instanceof CommandError && cause.code === "NOT_FINAL")) throw cause;
-      const message = `the outcome of ${receipt.hash} is not known yet: call waitAcross()`;
-      throw new ChainError({
-        code: "NOT_FINAL",
-        message,
-        facts: { hash: receipt.hash, id },
-        cause,
-      });
-    },
-  );
+  const decided = await awaitOutcome(context, { id, names, heights }).catch((cause: unknown) => {
+    if (!(cause instanceof CommandError && cause.code === "NOT_FINAL")) throw cause;
+    const message = `the outcome of ${receipt.hash} is not known yet: call waitAcross()`;
+    throw new ChainError({
+      code: "NOT_FINAL",
+      message,
+      facts: { hash: receipt.hash, id },
+      cause,
+    });
+  });
   const refusals = decided.clusters
     .filter(({ answer }) => answer === acrossWires.answerState.no)
     .map(({ operator, reason }) => ({ cluster: names.get(operator) ?? operator, reason }));
   const outcome = decided.outcome === acrossWires.outcome.committed ? "committed" : "aborted";
-  return { ...receipt, id, outcome, refusals };
+  return { told: { ...receipt, id, outcome, refusals }, decided, names };
 }
 
-function namesOf(clusters: Submission["clusters"]): ReadonlyMap<string, string> {
+export function namesOf(clusters: Submission["clusters"]): ReadonlyMap<string, string> {
   return new Map(clusters.map(({ operator, name }) => [operator, name]));
 }
 
+export function heightsOf({ heights = heightsDefault }: Pick<AcrossRequest, "heights">): bigint {
+  if (Number.isSafeInteger(heights) && heights >= 1) return BigInt(heights);
+  throw new ChainError({ code: "HEIGHTS_INVALID", message: "heights is a whole number from 1 on" });
+}
+
 async function submissionOf(context: CallContext, request: AcrossRequest): Promise<Submission> {
-  const { sender, parts, payments = [], heights = heightsDefault } = request;
-  if (!Number.isSafeInteger(heights) || heights < 1) {
-    throw new ChainError({
-      code: "HEIGHTS_INVALID",
-      message: "heights is a whole number from 1 on",
-    });
-  }
+  const { sender, parts, payments = [] } = request;
+  const heights = heightsOf(request);
   const chain = await context.chain();
   const addressOf = (text: string): Uint8Array => addressFromText(text, chain.prefix);
   return createSubmission(context, {
@@ -132,7 +137,7 @@ async function submissionOf(context: CallContext, request: AcrossRequest): Promi
       const { address } = context.spelled(addressOf(to), chain.prefix);
       return { to: address, amount: [{ denom: pyr.base, amount }] };
     }),
-    heights: BigInt(heights),
+    heights,
     replyKey: new Uint8Array(0),
     crypto: await loadCrypto(),
   });
@@ -141,6 +146,6 @@ async function submissionOf(context: CallContext, request: AcrossRequest): Promi
 function writesFrom(text: string): ReturnType<typeof txnFromSteps> {
   const steps = stepsFromText(text);
   if (!steps.some(({ kind }) => kind === "get")) return txnFromSteps(steps);
-  const message = "values come back to the wallet alone: `pyralog data across` with get";
+  const message = "get needs `sendAcross` of a shielded account, or `pyralog data across`";
   throw new ChainError({ code: "STEP_INVALID", message });
 }

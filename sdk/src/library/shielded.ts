@@ -9,18 +9,17 @@ import {
 import type { FoundTx, Rpc } from "#client";
 import { cacheDirectoryOf, sleep } from "#platform";
 import { Account, assertHolds, publicKeyOf, receiptOf, refuseLostRecipient, transact } from "#tx";
-import {
-  CommandError,
-  contextOf,
-  partyOf,
-  refuseSecrets,
-  type CallContext,
-  type Prover,
-} from "#context";
+import { contextOf, partyOf, refuseSecrets, type CallContext, type Prover } from "#context";
 import * as shield from "#shield";
 import { loadNoteCipher } from "#keys";
 import { assertAmount, pyr } from "#text";
-import type { Payment, Receipt, ShieldedAccount } from "./types.ts";
+import type {
+  Payment,
+  PurchaseOutcome,
+  Receipt,
+  ShieldedAccount,
+  ShieldedPurchase,
+} from "./types.ts";
 
 interface Owner {
   readonly context: CallContext;
@@ -62,15 +61,23 @@ export async function openShielded(
   };
   return {
     address: textFromAddress(addressOf(keys, cipher), chain.prefix),
-    balance: () => inTurn(() => balance(ownerWith())),
+    balance: () => inTurn(async () => (await holdings(ownerWith())).free),
+    reserved: () => inTurn(async () => (await holdings(ownerWith())).reserved),
+    sendAcross: (purchase) => inTurn(() => buy(ownerWith(), purchase)),
+    waitAcross: async (hash) => (await import("./purchase.ts")).waitPurchase(ownerWith(), hash),
     deposit: (amount) => inTurn(() => deposit(ownerWith(), amount)),
     pay: (payment) => inTurn(() => pay(ownerWith(payment.memo), payment)),
     withdraw: (payment) => inTurn(() => withdraw(ownerWith(payment.memo), payment)),
   };
 }
 
-async function balance({ context, person }: Owner): Promise<bigint> {
-  return shield.balanceOf((await shield.syncScan(context, person.reader)).scan);
+async function holdings({ context, person }: Owner): Promise<shield.Holdings> {
+  return shield.holdingsOf(await shield.syncScan(context, person.reader));
+}
+
+async function buy(owner: Owner, purchase: ShieldedPurchase): Promise<PurchaseOutcome> {
+  assertPositive(purchase.amount);
+  return (await import("./purchase.ts")).sendPurchase(owner, purchase);
 }
 
 async function deposit(owner: Owner, amount: bigint): Promise<Receipt> {
@@ -110,16 +117,9 @@ async function spend(
   const synced = await shield.syncScan(context, person.reader);
   const payment = { ...outgoing, denom: pyr.base, doing: [], shown: "" };
   const plan = shield.planFor(context, { person, payment, synced });
-  const ready = await shield.mergeAll(context, { plan, person, synced }).catch(explainMerge);
+  const ready = await shield.mergeAll(context, { plan, person, synced }).catch(shield.explainMerge);
   const { found } = await shield.sendPlanned(context, { plan, person, ready });
   return settled(owner, defined(found, "a program waits for the block"));
-}
-
-/** `NOT_FINAL` would name the merge's hash, and `wait` would then report it as the payment. */
-function explainMerge(cause: unknown): never {
-  if (!(cause instanceof CommandError && cause.code === "NOT_FINAL")) throw cause;
-  const message = "a merge of notes is not final yet, and the payment was not sent: pay again";
-  throw new ChainError({ code: "MERGE_NOT_FINAL", message, cause });
 }
 
 /** A node shows a transaction a little before its notes, which the next call may want to spend. */

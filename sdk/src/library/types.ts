@@ -121,6 +121,24 @@ export interface AcrossOutcome extends Receipt {
   readonly refusals: readonly { readonly cluster: string; readonly reason: string }[];
 }
 
+/** A cross-cluster transaction with a payment from the shielded pool. Its steps may `get`. */
+export interface ShieldedPurchase extends Pick<AcrossRequest, "parts" | "heights"> {
+  /** `pyrshield1…` */
+  readonly to: string;
+  readonly amount: bigint;
+  /** The one cluster that learns `to` and `amount`; by default that of the first part. */
+  readonly paidCluster?: string;
+}
+
+export interface PurchaseOutcome extends AcrossOutcome {
+  /** What `get` steps found. A missing key has no entry; a binary value begins with `base64:`. */
+  readonly reads: readonly {
+    readonly cluster: string;
+    readonly key: string;
+    readonly value: string;
+  }[];
+}
+
 export interface ShieldedOptions {
   /**
    * Keeps an encrypted scan of the pool, which can be rebuilt; also the proving key, if the user's
@@ -135,8 +153,17 @@ export interface ShieldedOptions {
 export interface ShieldedAccount {
   /** `pyrshield1…`: where others pay privately. */
   readonly address: string;
-  /** The sum of the unspent notes. */
+  /** The sum of the notes that can be spent. */
   balance(): Promise<bigint>;
+  /** The sum of the notes that wait for the outcome of a cross-cluster transaction. */
+  reserved(): Promise<bigint>;
+  /**
+   * Runs a cross-cluster transaction that pays privately if it commits. The public account is its
+   * sender, and pays its fee. After `NOT_FINAL`, call `waitAcross(error.facts.hash)`.
+   */
+  sendAcross(purchase: ShieldedPurchase): Promise<PurchaseOutcome>;
+  /** Waits for the outcome of such a transaction, and decrypts what it read. */
+  waitAcross(hash: string): Promise<PurchaseOutcome>;
   /** Moves coins of the public account into the pool. The account and the amount are public. */
   deposit(amount: bigint): Promise<Receipt>;
   /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */

@@ -21,6 +21,8 @@ export interface Made {
   readonly to: ShieldedAddress;
   readonly amount: bigint;
   readonly memo: string;
+  /** Chosen beforehand, if the note is disclosed. */
+  readonly ephemeralSecret?: Uint8Array;
 }
 
 export interface Transfer {
@@ -34,6 +36,8 @@ export interface Transfer {
   readonly enters: bigint;
   readonly leaves: bigint;
   readonly fee: bigint;
+  /** The hash of the cross-cluster transaction that it pays in. */
+  readonly binding?: Uint8Array;
 }
 
 export function buildSplit(
@@ -79,11 +83,10 @@ export function buildSplit(
 }
 
 function sealed(
-  { to, amount, memo }: Made,
+  { to, amount, memo, ephemeralSecret = randomBytes(32) }: Made,
   { keys, cipher }: { readonly keys: ShieldedKeys; readonly cipher: NoteCipher },
 ): { readonly note: JoinSplit["outputs"][0]; readonly output: Output } {
   const blinding = randomElement();
-  const ephemeralSecret = randomBytes(32);
   const note = { asset: assetOfCoin, amount, blinding, memo, to, ephemeralSecret };
   const output = sealOutput(note, { outgoingKey: keys.outgoingKey, cipher });
   return { note: { amount, owner: to.owner, blinding }, output };

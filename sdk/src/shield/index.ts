@@ -2,12 +2,13 @@
 export { buildSplit } from "./build-split.ts";
 export { stepsOf } from "./choose-notes.ts";
 export { proveDeposit } from "./deposit.ts";
+export { holdingsOf, type Holdings } from "./holdings.ts";
 export { memoOf } from "./memo.ts";
-export { mergeAll, planFor, sendPlanned, type Payment, type Plan } from "./pay.ts";
+export { explainMerge, mergeAll, planFor, sendPlanned, type Payment, type Plan } from "./pay.ts";
+export { decoyPayment, provePayment } from "./pay-across.ts";
 export type { ShieldedPerson } from "./person.ts";
 export { ScanFile } from "./scan-file.ts";
 export {
-  balanceOf,
   emptyScan,
   scanOn,
   unspentIn,
@@ -17,4 +18,4 @@ export {
   type Scan,
 } from "./scan.ts";
 export { provingKeyOf } from "./prove.ts";
-export { openPool, syncScan } from "./sync.ts";
+export { openPool, syncScan, type Synced } from "./sync.ts";

@@ -1,5 +1,5 @@
 /** Pays out of the shielded pool, selecting and merging notes automatically. */
-import { defined } from "@pyralog/chain/base";
+import { ChainError, defined } from "@pyralog/chain/base";
 import { addressOf } from "@pyralog/circuits/notes";
 import { CommandError, usage, type CallContext } from "#context";
 import { sleep } from "#platform";
@@ -7,8 +7,9 @@ import { bothFromAmount } from "#text";
 import { feeOf, notFinal, priceOf, refuseGranters } from "#tx";
 import type { Made } from "./build-split.ts";
 import { chooseNotes, stepsOf } from "./choose-notes.ts";
+import { holdingsOf } from "./holdings.ts";
 import type { ShieldedPerson } from "./person.ts";
-import { balanceOf, unspentIn, type KnownNote } from "./scan.ts";
+import { unspentIn, worthOf, type KnownNote } from "./scan.ts";
 import { sendPrivately, type PrivateTransfer, type SentPrivately } from "./send-private.ts";
 import { syncScan, type Synced } from "./sync.ts";
 
@@ -18,6 +19,8 @@ export interface Payment {
   /** A private payment makes a note for its receiver; a withdrawal pays a public account. */
   readonly made: Made | undefined;
   readonly withdrawal: PrivateTransfer["withdrawal"];
+  /** In a cross-cluster transaction, whose sender pays the fee of the payment itself. */
+  readonly isAcross?: boolean;
   readonly doing: readonly string[];
   /** What becomes public. */
   readonly shown: string;
@@ -60,22 +63,32 @@ export function planFor(
     throw usage(`the fee is paid out of the pool: write --fees in ${payment.denom}`);
   }
   const fee = fees[0]?.amount ?? 0n;
-  const chosen = chooseNotes(unspentIn(synced.scan.notes), { amount: payment.amount, fee });
-  if (chosen !== undefined) return { ...payment, fee, chosen };
+  const { notes, free: held, reserved, ids } = holdingsOf(synced);
+  const ownFee = payment.isAcross === true ? 0n : fee;
+  const needed = payment.amount + ownFee;
+  const chosen = chooseNotes(notes, { amount: needed - fee, fee });
+  if (chosen !== undefined) {
+    // A second note would be reserved without need, and linked to the sender by an abort.
+    const isOneEnough = payment.isAcross === true && worthOf(chosen.slice(0, 1)) >= needed;
+    return { ...payment, fee, chosen: isOneEnough ? chosen.slice(0, 1) : chosen };
+  }
   const both = (amount: bigint): string =>
     bothFromAmount({ denom: payment.denom, amount }, chain.denominations);
-  const held = balanceOf(synced.scan);
+  const feeWords = held >= needed && ownFee === 0n ? " and the fees for merging its notes" : "";
+  const remedy =
+    ids.length === 0
+      ? "send less, or pay something in with `pyralog shield deposit AMOUNT`"
+      : `${both(reserved)} more is reserved until cross-cluster transaction ${ids.join(", ")} ends`;
   throw new CommandError({
     code: "FUNDS_INSUFFICIENT",
     message:
       `${name} holds ${both(held)} in the shielded pool, which does not pay ` +
-      `${both(payment.amount)} and the fee of ${both(fee)}; send less, or pay something in with ` +
-      "`pyralog shield deposit AMOUNT`",
-    facts: { denom: payment.denom, held, needed: payment.amount + fee },
+      `${both(payment.amount)}${ownFee === 0n ? feeWords : ` and the fee of ${both(fee)}`}; ${remedy}`,
+    facts: { denom: payment.denom, held, needed },
   });
 }
 
-interface Ready {
+export interface Ready {
   /** The one or two notes that fund the final transfer. */
   readonly spent: readonly KnownNote[];
   readonly synced: Synced;
@@ -102,6 +115,13 @@ export async function mergeAll(
     spent = [merged.note, next];
   }
   return { spent, synced };
+}
+
+/** `NOT_FINAL` would name the merge's hash, and `wait` would then report it as the payment. */
+export function explainMerge(cause: unknown): never {
+  if (!(cause instanceof CommandError && cause.code === "NOT_FINAL")) throw cause;
+  const message = "a merge of notes is not final yet, and the payment was not sent: pay again";
+  throw new ChainError({ code: "MERGE_NOT_FINAL", message, cause });
 }
 
 /** A node reports a block's transactions slightly before the resulting state. */
@@ -135,10 +155,6 @@ function madeBy(
   return [plan.made ?? ownNote(person, 0n), ownNote(person, change)];
 }
 
-function ownNote({ keys, cipher }: ShieldedPerson, amount: bigint): Made {
+export function ownNote({ keys, cipher }: ShieldedPerson, amount: bigint): Made {
   return { to: addressOf(keys, cipher), amount, memo: "" };
-}
-
-function worthOf(notes: readonly KnownNote[]): bigint {
-  return notes.reduce((sum, { amount }) => sum + amount, 0n);
 }

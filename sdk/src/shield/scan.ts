@@ -146,8 +146,8 @@ export function unspentIn(notes: readonly KnownNote[]): readonly KnownNote[] {
   return notes.filter(({ spentAt }) => spentAt === undefined);
 }
 
-export function balanceOf({ notes }: Scan): bigint {
-  return unspentIn(notes).reduce((sum, { amount }) => sum + amount, 0n);
+export function worthOf(notes: readonly KnownNote[]): bigint {
+  return notes.reduce((sum, { amount }) => sum + amount, 0n);
 }
 
 type Place = Reader & { readonly position: bigint; readonly height: bigint };

@@ -2,7 +2,7 @@
 import { fromBigEndian } from "@pyralog/chain/base";
 import { loadPairHash } from "@pyralog/circuits/curve";
 import { rootOf, type shieldedWires } from "@pyralog/circuits/notes";
-import { ClientError, fetchPool, fetchTransfers } from "#client";
+import { ClientError, fetchPool, fetchReservations, fetchTransfers } from "#client";
 import { CommandError, type CallContext } from "#context";
 import { emptyScan, scanOn, type Reader, type Scan } from "./scan.ts";
 import { ScanFile } from "./scan-file.ts";
@@ -16,6 +16,8 @@ const saveEveryMs = 10_000;
 export interface Synced {
   readonly scan: Scan;
   readonly pool: shieldedWires.Pool;
+  /** The pending cross-cluster transaction that has reserved a nullifier. It is never cached. */
+  readonly reserved: ReadonlyMap<bigint, bigint>;
 }
 
 /** @throws ClientError `ANSWER_MALFORMED` if the node's transfers do not match its root */
@@ -27,10 +29,16 @@ export async function syncScan(context: CallContext, reader: Reader): Promise<Sy
   const from = kept.transfers > pool.anchorTransfers ? emptyScan : kept;
   const work = { file, pool, reader };
   const scan = await readAll(context, { ...work, from });
-  if (isSound(scan, pool)) return { scan, pool };
+  const reservations = pool.reservations > 0n ? await fetchReservations(context.rpc) : [];
+  const reserved = new Map(
+    reservations.flatMap(({ id, nullifiers }) =>
+      nullifiers.map((one) => [fromBigEndian(one), id] as const),
+    ),
+  );
+  if (isSound(scan, pool)) return { scan, pool, reserved };
   // The cached scan may be wrong, so rescan from the start before blaming the node.
   const again = from === emptyScan ? scan : await readAll(context, { ...work, from: emptyScan });
-  if (isSound(again, pool)) return { scan: again, pool };
+  if (isSound(again, pool)) return { scan: again, pool, reserved };
   throw malformed("the node's private transfers do not come to the root that it names");
 }
 

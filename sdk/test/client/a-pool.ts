@@ -157,6 +157,7 @@ export class FakePool implements Rpc {
       gas,
       anchor: root,
       anchorTransfers: total,
+      reservations: 0n,
       ...this.registered,
     });
   }

@@ -83,9 +83,13 @@ export class WholeChain implements Rpc {
       sequences,
       gas: 10_000_000n,
     });
+    this.#judge(tx);
+    return defined(this.#block([tx])[0], "a block answers for each tx");
+  }
+
+  #judge(tx: Uint8Array): void {
     const { owed = [] } = this.#chain.check(tx, "trial");
     this.#chain.application.settle(owed.map((one) => ({ id: one.id, isValid: this.isValid(one) })));
-    return defined(this.#block([tx])[0], "a block answers for each tx");
   }
 
   /** Makes the next block so much later. */
@@ -184,6 +188,7 @@ export class WholeChain implements Rpc {
 
   async #broadcast(tx: Uint8Array): Promise<unknown> {
     const hash = hexFromBytes(sha256(tx)).toUpperCase();
+    this.#judge(tx);
     const { code, codespace, log } = this.#chain.check(tx);
     if (code === 0) await this.#blockLater([tx]);
     return { code, codespace, log, hash };

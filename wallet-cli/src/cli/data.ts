@@ -3,6 +3,7 @@ import { defineCommitments } from "./commitments.ts";
 import { atPlace, placeIn } from "./data-place.ts";
 import { defineCrdts } from "./replica.ts";
 import { givenIn, run, textOf, textsIn } from "./run.ts";
+import { provingKey } from "./shield.ts";
 import { defineFind } from "./table.ts";
 
 const prefix = ["--prefix", "all keys with this prefix"] as const;
@@ -90,7 +91,8 @@ Steps: put KEY VALUE | get KEY | del KEY | if KEY = VALUE | if KEY missing | if 
 Quote keys and values that contain spaces. A file has the same steps, on any number of lines:
   at c0  put /stock/7 sold
   at c1  if /order/7 = open  put /order/7 paid
-  pay bob 5pyr`;
+  pay bob 5pyr
+  pay-shielded pyrshield1… 5pyr`;
 
 function defineAcross(data: Command): void {
   data
@@ -98,6 +100,9 @@ function defineAcross(data: Command): void {
     .description("run an atomic cross-cluster transaction")
     .option("--at <cluster steps...>", 'one cluster\'s steps: --at c0 "put /stock/7 sold"')
     .option("--pay <who amount...>", "a payment, made on commit: --pay bob 5pyr")
+    .option("--pay-shielded <address amount...>", "a private payment from your shielded balance")
+    .option("--paid-at <cluster>", "the cluster that may check it (default: the first)")
+    .option(...provingKey)
     .option("--file <file>", "read steps and payments from a file")
     .option("--within <heights>", "the deadline for the clusters' votes, in blocks", "100")
     .addHelpText("after", acrossHelp)
@@ -106,6 +111,8 @@ function defineAcross(data: Command): void {
         commands.sendAcross(context, {
           at: textsIn(own["at"]),
           pay: textsIn(own["pay"]),
+          payShielded: textsIn(own["payShielded"]),
+          paidAt: givenIn(own["paidAt"]),
           file: givenIn(own["file"]),
           within: textOf(own["within"]),
         }),
@@ -114,7 +121,10 @@ function defineAcross(data: Command): void {
   data
     .command("outcome <number>")
     .description("show the outcome of a cross-cluster transaction")
+    .option("--reads", "also show the values that --from bought with a shielded payment")
     .action(
-      run(({ commands, context, args: [number = ""] }) => commands.showOutcome(context, number)),
+      run(({ commands, context, args: [text = ""], own }) =>
+        commands.showOutcome(context, { text, hasReads: own["reads"] === true }),
+      ),
     );
 }

@@ -1,17 +1,21 @@
 import type { Command } from "commander";
 import { atPlace, placeIn } from "./data-place.ts";
-import { run } from "./run.ts";
+import { givenIn, run } from "./run.ts";
 
 export function defineGrants(cluster: Command): void {
   atPlace(cluster.command("grant <account> <prefix>"))
     .description("let an account's cross-cluster transactions access keys with a prefix")
     .option("--read", "grant read-only access")
+    .option("--price <amount>", "what a transaction must pay for each key that it touches")
+    .option("--pay-to <address>", "the shielded address that gets the price")
     .action(
       run(({ commands, context, args: [account = "", prefix = ""], own }) =>
         commands.grantKeys(context, {
           account,
           prefix,
           isReadOnly: own["read"] === true,
+          price: givenIn(own["price"]),
+          payTo: givenIn(own["payTo"]),
           ...placeIn(own),
         }),
       ),

@@ -9,7 +9,7 @@ function givenIn(value: Value): string | undefined {
 
 const viewKey = ["--view-key <file>", "use a viewing key instead of one of your keys"] as const;
 
-const provingKey = [
+export const provingKey = [
   "--proving-key <file|url>",
   "where to load the chain's proving key from, if it is not cached",
 ] as const;

@@ -107,7 +107,7 @@ describe("pyralog data across", () => {
     typed: Partial<Parameters<typeof sendAcross>[1]>,
     exit: ExitCode = exitCodes.done,
   ): Promise<{ readonly out: string; readonly error: string }> => {
-    const all = { at: [], pay: [], file: undefined, within: "20", ...typed };
+    const all = { at: [], pay: [], payShielded: [], file: undefined, within: "20", ...typed };
     const options = { from: "me", passwordFile: wallet.passwordFile, yes: true, json: true };
     const done = await wallet.run((context) => sendAcross(context, all), options);
     assert.equal(done.exit, exit, done.error);
@@ -128,7 +128,7 @@ describe("pyralog data across", () => {
     const { hash, height, code, outcome, id, clusters } = JSON.parse(out);
     assert.deepEqual([typeof hash, typeof height, code], ["string", "number", 0]);
     assert.deepEqual([id, outcome, clusters.length], ["1", "committed", 2]);
-    const shown = await wallet.run((context) => showOutcome(context, "1"));
+    const shown = await wallet.run((context) => showOutcome(context, { text: "1" }));
     assert.match(shown.out, /^transaction 1: committed at height \d+\n {2}c0 says yes\n/);
   });
 
@@ -194,7 +194,7 @@ describe("pyralog data across", () => {
       [Reflect.get(Object(sent), "code"), Reflect.get(Object(sent), "log")],
       [0, ""],
     );
-    const shown = await wallet.run((context) => showOutcome(context, String(count + 1)));
+    const shown = await wallet.run((context) => showOutcome(context, { text: String(count + 1) }));
     assert.match(shown.out, /^transaction \d+: waiting until height \d+\n/);
   });
 

@@ -3,7 +3,10 @@ import {
   answerState,
   answerText,
   outcome,
+  readsIn,
+  unreadableIn,
   type Awaited,
+  type Reader,
   type Transaction,
 } from "@pyralog/sdk/across";
 import { ClientError, fetchAcross, fetchClusters } from "@pyralog/sdk/client";
@@ -12,7 +15,7 @@ import type { Result } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
 
 /** The outcome as stable JSON and as text. */
-export function resultOf(found: Transaction, names: Awaited["names"]): Result {
+function resultOf(found: Transaction, names: Awaited["names"]): Result {
   const told = outcomes.get(found.outcome) ?? "waiting";
   const isDecided = found.outcome !== outcome.waiting;
   const lines = found.clusters.map((cluster) => `  ${answerText(cluster, names)}`);
@@ -34,6 +37,27 @@ export function resultOf(found: Transaction, names: Awaited["names"]): Result {
   };
 }
 
+/** The outcome, and the values that the reader's key decrypts. */
+export function withReads(
+  { output }: Context,
+  {
+    found,
+    names,
+    reader,
+  }: Pick<Awaited, "names"> & { readonly found: Transaction; readonly reader: Reader },
+): Result {
+  const { json, text } = resultOf(found, names);
+  const reads = readsIn(found, reader);
+  for (const operator of unreadableIn(found, reader)) {
+    output.say(`Warning: the values that ${names.get(operator)} read cannot be decrypted.`);
+  }
+  const lines = reads.map(({ operator, key, value }) => `${names.get(operator)} ${key} = ${value}`);
+  return {
+    json: { ...json, reads: reads.map((read) => ({ ...read })) },
+    text: [text, ...lines].join("\n"),
+  };
+}
+
 const outcomes = namesOf(outcome);
 const answers = namesOf(answerState);
 
@@ -41,7 +65,10 @@ function namesOf(values: Readonly<Record<string, number>>): ReadonlyMap<number, 
   return new Map(Object.entries(values).map(([name, value]) => [value, name]));
 }
 
-export async function showOutcome(context: Context, text: string): Promise<void> {
+export async function showOutcome(
+  context: Context,
+  { text, hasReads }: { readonly text: string; readonly hasReads: boolean },
+): Promise<void> {
   if (!/^\d{1,19}$/.test(text)) throw usage(`"${text.slice(0, 40)}" is no transaction's number`);
   await context.chain();
   const [found, clusters] = await Promise.all([
@@ -49,7 +76,12 @@ export async function showOutcome(context: Context, text: string): Promise<void>
     fetchClusters(context.rpc),
   ]);
   const names = new Map(clusters.map(({ operator, name }) => [operator, name]));
-  context.output.answer(resultOf(found, names));
+  if (!hasReads) return context.output.answer(resultOf(found, names));
+  if (!found.hasShieldedPayment) {
+    throw usage("only the values of a transaction with a shielded payment can be read again");
+  }
+  const reader = await (await import("./pay-shielded.ts")).purchaseReader(context);
+  context.output.answer(withReads(context, { found, names, reader }));
 }
 
 /** A record that the chain has dropped must not be taken for an abort. */

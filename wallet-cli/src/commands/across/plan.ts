@@ -12,6 +12,7 @@ interface PlannedPart {
 export interface Plan {
   readonly parts: readonly PlannedPart[];
   readonly payments: readonly { readonly to: string; readonly amount: string }[];
+  readonly shielded: Plan["payments"];
 }
 
 export interface Typed {
@@ -19,21 +20,28 @@ export interface Typed {
   readonly at: readonly string[];
   /** Alternating recipients and amounts. */
   readonly pay: readonly string[];
+  readonly payShielded: readonly string[];
+  readonly paidAt: string | undefined;
   readonly file: string | undefined;
 }
 
 /** @throws CommandError `USAGE` */
-export function planFrom({ at, pay, file }: Typed): Plan {
-  const fromFile = file === undefined ? { parts: [], payments: [] } : planFromText(textIn(file));
+export function planFrom({ at, pay, payShielded, paidAt, file }: Typed): Plan {
+  const fromFile = planFromText(file === undefined ? "" : textIn(file));
   const parts = pairs(at, '--at takes a cluster and its steps: --at c0 "put /stock/7 sold"');
   const payments = pairs(pay, "--pay takes a recipient and an amount: --pay bob 5pyr");
+  const shielded = pairs(payShielded, "--pay-shielded takes a shielded address and an amount");
   const plan = {
     parts: [
       ...fromFile.parts,
       ...parts.map(([cluster, steps]) => ({ cluster, steps: stepsFromText(steps) })),
     ],
     payments: [...fromFile.payments, ...payments.map(([to, amount]) => ({ to, amount }))],
+    shielded: [...fromFile.shielded, ...shielded.map(([to, amount]) => ({ to, amount }))],
   };
+  if (plan.shielded.length > 1) throw usage("a transaction has one shielded payment");
+  if (paidAt !== undefined && plan.shielded.length === 0)
+    throw usage("--paid-at needs --pay-shielded");
   if (plan.parts.length === 0) {
     throw usage('say what each cluster is to do: --at c0 "put /stock/7 sold", or --file FILE');
   }
@@ -63,12 +71,13 @@ function planFromText(text: string): Plan {
   const words = new Words(text);
   const parts: { readonly cluster: string; readonly steps: Step[] }[] = [];
   const payments: Plan["payments"][number][] = [];
+  const shielded: typeof payments = [];
   while (!words.isAtEnd) {
     const word = words.next("a step");
     if (word === "at") parts.push({ cluster: words.next("at CLUSTER"), steps: [] });
-    else if (word === "pay") {
-      const [to, amount] = [words.next("pay WHO AMOUNT"), words.next("pay WHO AMOUNT")];
-      payments.push({ to, amount });
+    else if (word === "pay" || word === "pay-shielded") {
+      const [to, amount] = [words.next(`${word} WHO AMOUNT`), words.next(`${word} WHO AMOUNT`)];
+      (word === "pay" ? payments : shielded).push({ to, amount });
     } else {
       const part = parts.at(-1);
       if (part === undefined)
@@ -76,5 +85,5 @@ function planFromText(text: string): Plan {
       part.steps.push(readStep(word, words));
     }
   }
-  return { parts, payments };
+  return { parts, payments, shielded };
 }

@@ -7,7 +7,10 @@ import {
   feesOf,
   idIn,
   txnFromSteps,
+  type Asked,
+  type Reader,
   type Submission,
+  type Transaction,
 } from "@pyralog/sdk/across";
 import type { Chain, Coin, FoundTx } from "@pyralog/sdk/client";
 import { CommandError, usage } from "@pyralog/sdk/context";
@@ -17,9 +20,9 @@ import { partyText, refuseLostRecipient } from "@pyralog/sdk/tx";
 import type { Context, Party } from "../context.ts";
 import { act, actorOf } from "../tx/act.ts";
 import { answerFromFound } from "../tx/tx-answer.ts";
-import { resultOf } from "./outcome.ts";
+import { withReads } from "./outcome.ts";
+import type { Prepared } from "./pay-shielded.ts";
 import { planFrom, type Plan, type Typed } from "./plan.ts";
-import { readsIn, unreadableIn, type Reader } from "./reads.ts";
 import { wordsOfStep } from "./steps.ts";
 
 interface Payment {
@@ -39,10 +42,8 @@ export async function sendAcross(
     throw usage("what is read comes with the outcome: leave --wait out");
   const actor = await actorOf(context);
   const { chain } = actor;
-  const crypto = await loadCrypto();
-  const reader = { crypto, chainId: chain.chainId, secretKey: new Uint8Array(randomBytes(32)) };
   const payments = await paymentsOf(context, { plan, chain });
-  const submission = await createSubmission(context, {
+  const asked = ({ crypto, secretKey }: Reader): Asked => ({
     chain,
     sender: actor.bytes,
     parts: plan.parts.map(({ cluster, steps }) => ({ cluster, txn: txnFromSteps(steps) })),
@@ -51,19 +52,38 @@ export async function sendAcross(
       amount,
     })),
     heights,
-    replyKey: isReading ? crypto.x25519PublicKey(reader.secretKey) : new Uint8Array(0),
+    replyKey: isReading ? crypto.x25519PublicKey(secretKey) : new Uint8Array(0),
     crypto,
   });
+  const [shielded] = plan.shielded;
+  const prepared = shielded
+    ? await (
+        await import("./pay-shielded.ts")
+      ).preparePurchase(context, { ...typed, ...shielded, asked })
+    : await prepareOpenly(context, asked);
+  const { submission, reader } = prepared;
   const fees = await feesOf(context, submission);
+  const paid = shielded ? "the public payments, that a private one is made" : "all payments";
   const found = await act(context, {
     actor,
-    messages: [anyFromSubmission(submission)],
+    messages: [prepared.message],
+    finish: prepared.finish,
     spent: [...payments.flatMap(({ amount }) => amount), ...fees],
-    doing: wordsOfPlan(context, { plan, payments, fees, submission, chain }),
-    shown: "who takes part, how much data each gets, all payments, the answers",
+    doing: wordsOfPlan(context, { plan, payments, fees, prepared, chain, heights }),
+    shown: `who takes part, how much data each gets, ${paid}, the answers`,
     isAnsweredLater: true,
   });
   if (found !== undefined) await conclude(context, { found, submission, heights, reader });
+}
+
+async function prepareOpenly(
+  context: Context,
+  asked: (reader: Reader) => Asked,
+): Promise<Prepared> {
+  const [{ chainId }, crypto] = [await context.chain(), await loadCrypto()];
+  const reader = { crypto, chainId, secretKey: new Uint8Array(randomBytes(32)) };
+  const submission = await createSubmission(context, asked(reader));
+  return { submission, reader, message: anyFromSubmission(submission), words: [] };
 }
 
 function heightsFrom(text: string): bigint {
@@ -89,17 +109,19 @@ function wordsOfPlan(
     readonly plan: Plan;
     readonly payments: readonly Payment[];
     readonly fees: readonly Coin[];
-    readonly submission: Submission;
+    readonly prepared: Prepared;
     readonly chain: Chain;
+    readonly heights: bigint;
   },
 ): readonly string[] {
-  const { plan, payments, fees, submission, chain } = told;
+  const { plan, payments, fees, prepared, chain, heights } = told;
   const { prefix, denominations } = chain;
   const both = (coins: readonly Coin[]): string =>
     coins.map((coin) => bothFromAmount(coin, denominations)).join(" and ");
-  const { message, clusters } = submission;
+  const { message, clusters } = prepared.submission;
+  const when = prepared.finish ? `within ${heights} blocks` : `by height ${message.deadline}`;
   return [
-    `asks for all of this by height ${message.deadline}, or for none of it:`,
+    `asks for all of this ${when}, or for none of it:`,
     ...plan.parts.flatMap(({ steps }, index) => [
       `  at ${clusters[index]?.name ?? ""}, ${clusters[index]?.operator ?? ""}`,
       ...steps.map((step) => `    ${wordsOfStep(step)}`),
@@ -107,6 +129,7 @@ function wordsOfPlan(
     ...payments.map(
       ({ to, amount }) => `  pays ${both(amount)} to ${partyText(context, { party: to, prefix })}`,
     ),
+    ...prepared.words,
     ...(fees.length === 0
       ? []
       : [
@@ -131,20 +154,30 @@ async function conclude(
   const id = idIn(found);
   context.output.say(`Transaction ${id} waits for ${[...names.values()].join(", ")}.`);
   const decided = await awaitOutcome(context, { id, heights, names });
-  const { json, text } = resultOf(decided, names);
-  const reads = readsIn(decided, reader);
-  for (const operator of unreadableIn(decided, reader)) {
-    context.output.say(`Warning: the values that ${names.get(operator)} read cannot be decrypted.`);
-  }
-  const lines = reads.map(({ operator, key, value }) => `${names.get(operator)} ${key} = ${value}`);
-  context.output.answer({
-    json: { ...answerFromFound(found), ...json, reads: reads.map((read) => ({ ...read })) },
-    text: [text, ...lines].join("\n"),
-  });
+  const { json, text } = withReads(context, { found: decided, names, reader });
+  context.output.answer({ json: { ...answerFromFound(found), ...json }, text });
   if (json["outcome"] === "committed") return;
+  for (const line of adviceOn(decided)) context.output.say(line);
   throw new CommandError({
     code: "TX_ABORTED",
     message: "not every cluster agreed: nothing was changed anywhere, and nobody was paid",
     facts: { id },
   });
+}
+
+const remedies: ReadonlyMap<string, string> = new Map([
+  [
+    "price",
+    "Some keys have a price. Ask their operator for it and for the payee, and pay with " +
+      "--pay-shielded ADDRESS AMOUNT; --paid-at names that cluster if it is not the first.",
+  ],
+  ["delivery", "Read keys that have a price in a transaction with that one cluster."],
+]);
+
+function adviceOn({ clusters, hasShieldedPayment }: Transaction): readonly string[] {
+  const advice = new Set(clusters.flatMap(({ reason }) => remedies.get(reason) ?? []));
+  if (!hasShieldedPayment) return [...advice];
+  const link =
+    "Your notes are free again, but whatever spends them next is linked to this account.";
+  return [...advice, link];
 }

@@ -4,6 +4,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import { grantMethods, onNode, shown, type DataNode, type DataPlace } from "@pyralog/sdk/data";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
+import type { PriceJson, TypedPrice } from "./grant-price.ts";
 import { CommandError } from "@pyralog/sdk/context";
 import { isDryRun } from "../data/on-node.ts";
 
@@ -16,17 +17,23 @@ interface Named extends DataPlace {
 
 export async function grantKeys(
   context: Context,
-  { account, prefix, isReadOnly, ...place }: Named & { readonly isReadOnly: boolean },
+  asked: Named & TypedPrice & { readonly isReadOnly: boolean },
 ): Promise<void> {
-  const grant = { ...grantNamed(context, { account, prefix }), isReadOnly, price: undefined };
-  const work = async (node: DataNode): Promise<unknown> => node.call(grantMethods.grant, { grant });
-  const json = grantJson(context, grant);
+  const { prefix, isReadOnly } = asked;
+  const isPriced = (asked.price ?? asked.payTo) !== undefined;
+  const price = isPriced
+    ? await (await import("./grant-price.ts")).priceFrom(context, asked)
+    : undefined;
+  const grant = { ...grantNamed(context, asked), isReadOnly, price };
+  const method = isPriced ? grantMethods.grantPriced : grantMethods.grant;
+  const work = async (node: DataNode): Promise<unknown> => node.call(method, { grant });
+  const json = await grantJson(context, grant);
   if (isDryRun(context, `grant ${json.account} ${json.access} access to ${keysText(prefix)}`))
     return;
-  await onNode(context, { place, work });
+  await onNode(context, { place: asked, work });
   context.output.answer({
     json,
-    text: `${json.account} may ${json.access} ${keysText(prefix)} of this cluster`,
+    text: `${json.account} may ${json.access} ${keysText(prefix)} of this cluster${json.price ? `, for ${priceText(json.price)}` : ""}`,
   });
 }
 
@@ -62,14 +69,18 @@ export async function listGrants(context: Context, place: DataPlace): Promise<vo
     place,
     work: (node) => node.call(grantMethods.list, {}),
   });
-  const listed = grants.map((grant) => grantJson(context, grant));
-  const rows = listed.map(({ account, access, prefix }) => [account, access, prefix]);
+  const listed = await Promise.all(grants.map((grant) => grantJson(context, grant)));
+  const columns = listed.some(({ price }) => price !== undefined) ? 4 : 3;
+  const head = ["account", "may", "keys that begin with", "for"].slice(0, columns);
+  const rows = listed.map(({ account, access, prefix, price }) =>
+    [account, access, prefix, price ? priceText(price) : "free"].slice(0, columns),
+  );
   context.output.answer({
     json: { grants: listed },
     text:
       rows.length === 0
         ? "No account may touch this cluster's keys; see `pyralog cluster grant --help`."
-        : tableFromRows(["account", "may", "keys that begin with"], rows),
+        : tableFromRows(head, rows),
   });
 }
 
@@ -81,15 +92,20 @@ function grantNamed(
   return { account: address, prefix: bytesFromText(prefix) };
 }
 
-function grantJson(
+async function grantJson(
   context: Context,
-  { account, prefix, isReadOnly }: etcd.AccountGrant,
-): { readonly account: string; readonly prefix: string; readonly access: string } {
+  { account, prefix, isReadOnly, price }: etcd.AccountGrant,
+): Promise<Record<"account" | "prefix" | "access", string> & { readonly price?: PriceJson }> {
   return {
     account: context.spelled(account, context.prefix).address,
     prefix: shown(prefix),
     access: isReadOnly ? "read" : "read and write",
+    ...(price && { price: (await import("./grant-price.ts")).priceToJson(context, price) }),
   };
+}
+
+function priceText({ display, payTo }: PriceJson): string {
+  return `${display} a key, to ${payTo}`;
 }
 
 function keysText(prefix: string): string {

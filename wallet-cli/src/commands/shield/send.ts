@@ -6,9 +6,10 @@ import {
   textFromAddress,
   type ShieldedAddress,
 } from "@pyralog/circuits/notes";
-import type { Coin } from "@pyralog/sdk/client";
+import type { Chain, Coin } from "@pyralog/sdk/client";
 import { usage } from "@pyralog/sdk/context";
-import { memoOf, type ShieldedPerson } from "@pyralog/sdk/shield";
+import { loadNoteCipher } from "@pyralog/sdk/keys";
+import { memoOf } from "@pyralog/sdk/shield";
 import { amountFromText, bothFromAmount, isAddressLike } from "@pyralog/sdk/text";
 import { partyText, refuseLostRecipient } from "@pyralog/sdk/tx";
 import type { Context } from "../context.ts";
@@ -23,7 +24,8 @@ export async function sendShielded(
   const person = await shieldedPerson(context);
   const { chain } = person;
   const coin = shieldedCoin(typed.amount, person);
-  const to = await receiverFrom(context, { text: typed.to, person });
+  const openly = ", or pay it openly with `pyralog shield withdraw AMOUNT --to ADDRESS`";
+  const to = await receiverFrom(context, { text: typed.to, prefix: chain.prefix, openly });
   await pay(context, {
     person,
     payment: {
@@ -68,7 +70,10 @@ export async function withdrawShielded(
 }
 
 /** @throws CommandError `USAGE`: only the chain's own coin is in the pool. */
-export function shieldedCoin(text: string, { chain }: Pick<ShieldedPerson, "chain">): Coin {
+export function shieldedCoin(
+  text: string,
+  { chain }: { readonly chain: Pick<Chain, "denominations"> },
+): Coin {
   const coin = amountFromText(text, chain.denominations);
   const own = chain.denominations[0]?.base ?? coin.denom;
   if (coin.denom !== own) throw usage(`the shielded pool holds ${own} alone`);
@@ -77,17 +82,15 @@ export function shieldedCoin(text: string, { chain }: Pick<ShieldedPerson, "chai
 }
 
 /** Accepts a shielded address, or the name of a local key, whose password is then needed. */
-async function receiverFrom(
+export async function receiverFrom(
   context: Context,
-  { text, person }: { readonly text: string; readonly person: ShieldedPerson },
+  { text, prefix, openly }: Record<"text" | "prefix" | "openly", string>,
 ): Promise<ShieldedAddress> {
-  if (isShieldedAddressLike(text)) return addressFromText(text, person.chain.prefix);
+  if (isShieldedAddressLike(text)) return addressFromText(text, prefix);
   if (isAddressLike(text) && !context.keystore.has(text)) {
-    throw usage(
-      "this is a public address; ask the receiver for what `pyralog shield address` prints, or " +
-        "pay it openly with `pyralog shield withdraw AMOUNT --to ADDRESS`",
-    );
+    const remedy = "ask the receiver for what `pyralog shield address` prints";
+    throw usage(`this is a public address; ${remedy}${openly}`);
   }
   const { secretKey } = await context.unlock(text);
-  return addressOf(keysFromSecret(secretKey), person.cipher);
+  return addressOf(keysFromSecret(secretKey), await loadNoteCipher());
 }

@@ -4,7 +4,7 @@ import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { outflowHistory } from "./outflow-history.ts";
 import { shieldedPerson, shieldedReader } from "./person.ts";
-import { balanceOf, syncScan, unspentIn } from "@pyralog/sdk/shield";
+import { holdingsOf, syncScan } from "@pyralog/sdk/shield";
 import { explainOutflows } from "./withdrawals.ts";
 
 const textMax = 24;
@@ -20,16 +20,23 @@ export async function showShieldedBalance(
   viewKey: string | undefined,
 ): Promise<void> {
   const reader = await shieldedReader(context, viewKey);
-  const { scan } = await syncScan(context, reader);
+  const synced = await syncScan(context, reader);
   const { denominations } = await context.chain();
   const denom = denominations[0]?.base ?? "apyr";
-  const amount = balanceOf(scan);
-  const display = displayFromAmount({ denom, amount }, denominations);
-  const notes = unspentIn(scan.notes).length;
-  const balances = [{ denom, amount: amount.toString(), display }];
+  const { notes: spendable, free, reserved, ids } = holdingsOf(synced);
+  const coinOf = (amount: bigint): Record<"denom" | "amount" | "display", string> => ({
+    denom,
+    amount: amount.toString(),
+    display: displayFromAmount({ denom, amount }, denominations),
+  });
+  const notes = spendable.length;
+  const json = { balances: [coinOf(free)], notes, height: Number(synced.scan.height) };
+  const text = `${coinOf(free).display} (${free}${denom}) in ${notes} ${notes === 1 ? "note" : "notes"}`;
+  if (ids.length === 0) return context.output.answer({ json, text });
+  const until = `until cross-cluster transaction ${ids.join(", ")} ends`;
   context.output.answer({
-    json: { balances, notes, height: Number(scan.height) },
-    text: `${display} (${amount}${denom}) in ${notes} ${notes === 1 ? "note" : "notes"}`,
+    json: { ...json, reserved: { ...coinOf(reserved), transactions: ids.map(String) } },
+    text: `${text}\n${coinOf(reserved).display} more is reserved ${until}`,
   });
 }
 
@@ -45,19 +52,20 @@ export async function syncShielded(context: Context, viewKey: string | undefined
 /** Notes by their numbers, spent ones too, payments to others, and withdrawals. */
 export async function listNotes(context: Context, viewKey: string | undefined): Promise<void> {
   const reader = await shieldedReader(context, viewKey);
-  const { scan } = await syncScan(context, reader);
+  const { scan, reserved } = await syncScan(context, reader);
   const chain = await context.chain();
   const { denominations, prefix } = chain;
   const left = outflowHistory(await explainOutflows(context, { scan, reader }), chain);
   const denom = denominations[0]?.base ?? "apyr";
   const display = (amount: bigint): string => displayFromAmount({ denom, amount }, denominations);
-  const notes = scan.notes.map(({ position, amount, memo, height, spentAt }) => ({
+  const notes = scan.notes.map(({ position, amount, memo, height, spentAt, nullifier }) => ({
     number: Number(position),
     amount: amount.toString(),
     denom,
     memo,
     height: Number(height),
     spentAt: spentAt === undefined ? null : Number(spentAt),
+    ...(reserved.has(nullifier) ? { reservedBy: String(reserved.get(nullifier)) } : {}),
   }));
   const payments = scan.payments.map(({ position, amount, memo, height, to }) => ({
     number: Number(position),
@@ -68,7 +76,7 @@ export async function listNotes(context: Context, viewKey: string | undefined): 
     to: textFromAddress(to, prefix),
   }));
   const rows = [
-    ...notes.map((note) => ({ ...note, to: "", is: note.spentAt === null ? "yours" : "spent" })),
+    ...notes.map((note) => ({ ...note, to: "", is: stateOf(note) })),
     ...payments.map((payment) => ({ ...payment, is: "paid" })),
   ].toSorted((a, b) => a.number - b.number);
   const table = tableFromRows(
@@ -89,6 +97,11 @@ export async function listNotes(context: Context, viewKey: string | undefined): 
         ? "There are no notes yet; `pyralog shield deposit AMOUNT` makes the first."
         : [table, ...left.lines].join("\n"),
   });
+}
+
+function stateOf(note: { readonly spentAt: number | null; readonly reservedBy?: string }): string {
+  if (note.spentAt !== null) return "spent";
+  return note.reservedBy === undefined ? "yours" : "reserved";
 }
 
 function shortened(text: string): string {

@@ -6,7 +6,7 @@ import type { Any } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
 import { haltWarning, type StakeChange } from "../stake/halt-warning.ts";
 import { draftTx, previewOf } from "@pyralog/sdk/tx";
-import { submitTx } from "./submit-tx.ts";
+import { submitTx, type Submission } from "./submit-tx.ts";
 
 export interface Actor {
   readonly chain: Chain;
@@ -31,6 +31,7 @@ export async function act(
   action: {
     readonly actor: Actor;
     readonly messages: readonly Any[];
+    readonly finish?: Submission["finish"];
     /** What leaves the account besides the fee. */
     readonly spent?: readonly Coin[];
     /** Changes to validators, which may need a halt warning. */
@@ -53,5 +54,12 @@ export async function act(
     ...previewOf(context, { chain, from, drafted, doing, shown }),
     ...(await haltWarning(context, { actor, changes: action.changes ?? [] })),
   ];
-  return submitTx(context, { from: name, chain, drafted, preview, isAnsweredLater });
+  return submitTx(context, {
+    from: name,
+    chain,
+    drafted,
+    preview,
+    isAnsweredLater,
+    finish: action.finish,
+  });
 }

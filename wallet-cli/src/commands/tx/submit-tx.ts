@@ -1,5 +1,6 @@
 /** Previews, confirms, signs and sends a drafted transaction, then waits for it. */
 import type { Interface } from "ethers";
+import type { Any } from "@pyralog/chain/codec";
 import { ClientError, signTx, type Chain, type FoundTx } from "@pyralog/sdk/client";
 import { loadCrypto } from "@pyralog/sdk/keys";
 import { CommandError, usage } from "@pyralog/sdk/context";
@@ -17,6 +18,8 @@ interface Shown {
 
 export interface Submission extends Shown {
   readonly drafted: DraftedTx;
+  /** Makes the messages after the confirmation, if those of the draft only stand in for them. */
+  readonly finish?: (() => Promise<readonly Any[]>) | undefined;
 }
 
 /** A transaction in a non-Cosmos format. */
@@ -37,9 +40,11 @@ export function submitTx(context: Context, submission: Submission): Promise<Foun
   return submitFormed(context, {
     ...submission,
     async signWith(secretKey) {
+      const messages = (await submission.finish?.()) ?? draft.messages;
       const crypto = await loadCrypto();
       const signer = { secretKey, chainId: chain.chainId, accountNumber, crypto };
-      return ({ sequence, entropy }) => signTx({ ...draft, sequence }, { ...signer, entropy });
+      return ({ sequence, entropy }) =>
+        signTx({ ...draft, messages, sequence }, { ...signer, entropy });
     },
   });
 }

@@ -1,10 +1,10 @@
-/** Decrypts the values that a transaction read, with a key that this process generated. */
+/** Decrypts the values that a transaction read. */
 import { base64FromBytes, textFromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { bytesFromBech32, type Crypto } from "@pyralog/chain/crypto";
 import { openReads } from "@pyralog/chain/modules";
 import { createAddress } from "@pyralog/chain/types";
-import type { Transaction } from "@pyralog/sdk/across";
+import type { Transaction } from "./outcome.ts";
 
 export interface Reader {
   readonly crypto: Crypto;
