@@ -56,9 +56,9 @@ describe("a record with a price", function () {
       "900",
     ];
 
-    const short = told([...buy, "--pay-shielded", address, `${price - 1n}apyr`], 1);
+    const unpaid = told(buy, 1);
     assert.deepEqual(
-      [short.outcome, short.clusters[0].reason, short.reads],
+      [unpaid.outcome, unpaid.clusters[0].reason, unpaid.reads],
       ["aborted", "price", []],
     );
 

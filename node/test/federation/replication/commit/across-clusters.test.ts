@@ -33,6 +33,22 @@ describe("a cross-cluster transaction on several shards", () => {
   );
 
   it(
+    "charges the root's price for the keys of every shard",
+    chained(async ({ c0, block, vote, ended, values }) => {
+      const payee = new Uint8Array(64);
+      await c0.backend.propose(aGrantOf("/p/", { price: { payee, amount: "5" } }));
+      const paying = (amount) => ({ ...transfer, payment: { payee, amount, isOnlyPart: true } });
+      assert.deepEqual(
+        [await vote(1, paying("14")), await vote(2, paying("15"))],
+        ["price", "yes"],
+      );
+      await block({ outcomes: [anOutcome(1, false), anOutcome(2, true)] });
+      await ended();
+      assert.deepEqual(await values("a", "b", "d"), ["a=2", "b=2", "d=2"]);
+    }),
+  );
+
+  it(
     "unlocks them after an abort",
     chained(async ({ c1, block, vote, ended, values }) => {
       assert.equal(await vote(1, transfer), "yes");
