@@ -53,9 +53,11 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       assertAccount(account);
       // Imported lazily: the note hash takes longer to load than a whole public payment takes.
       const { openShielded } = await import("./shielded.ts");
-      const { cacheDirectory, provingKey } = options ?? {};
-      return openShielded(account, { rpc, prover, cacheDirectory, provingKey });
+      return openShielded(account, { ...options, rpc, prover });
     },
+    viewShielded: async (key, options) =>
+      (await import("./shielded.ts")).openView(key, { ...options, rpc }),
+    verifyReceipt: async (text) => (await import("#shield")).verifyReceipt(contextOf(rpc), text),
   };
 }
 

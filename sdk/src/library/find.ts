@@ -38,6 +38,7 @@ const operators = new Map([
 ]);
 const decoder = new TextDecoder();
 
+/** @internal Left out of the published types, which must not need Node's. */
 export async function findAt(
   nearest: NearestNode,
   { table, where, limit, revision }: FindOptions & { table: string; where: Conditions },

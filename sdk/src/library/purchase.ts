@@ -5,7 +5,7 @@ import { refuseSecrets, type CallContext } from "#context";
 import { loadCrypto } from "#keys";
 import { decoyOf, planPurchase, provePurchase, readerOf } from "#purchase";
 import type { ShieldedPerson } from "#shield";
-import { Account, draftTx, publicKeyOf, transact } from "#tx";
+import { Account, prepare, transact } from "#tx";
 import { findOutcome, heightsOf, namesOf, outcomeOf, type Concluded } from "./across.ts";
 import type { PurchaseOutcome, ShieldedPurchase } from "./types.ts";
 
@@ -45,12 +45,7 @@ export async function sendPurchase(
   const { submission } = purchase;
   const spent = await feesOf(context, submission);
   // What the chain would refuse shows before any merge is paid for.
-  await draftTx(context, {
-    from: publicKeyOf(account),
-    chain,
-    messages: [decoyOf(purchase)],
-    spent,
-  });
+  await prepare(context, { from: account, messages: [decoyOf(purchase)], spent });
   const messages = [await provePurchase(context, purchase)];
   const found = await transact(context, { from: account, messages, spent });
   const names = namesOf(submission.clusters);

@@ -5,10 +5,20 @@ import {
   addressOf,
   keysFromSecret,
   textFromAddress,
+  textFromViewingKey,
+  viewingKeyFromText,
 } from "@pyralog/circuits/notes";
 import type { FoundTx, Rpc } from "#client";
 import { cacheDirectoryOf, sleep } from "#platform";
-import { Account, assertHolds, publicKeyOf, receiptOf, refuseLostRecipient, transact } from "#tx";
+import {
+  Account,
+  assertAccount,
+  assertHolds,
+  priceOf,
+  receiptOf,
+  refuseLostRecipient,
+  transact,
+} from "#tx";
 import { contextOf, partyOf, refuseSecrets, type CallContext, type Prover } from "#context";
 import * as shield from "#shield";
 import { loadNoteCipher } from "#keys";
@@ -18,7 +28,9 @@ import type {
   PurchaseOutcome,
   Receipt,
   ShieldedAccount,
+  ShieldedOptions,
   ShieldedPurchase,
+  ShieldedView,
 } from "./types.ts";
 
 interface Owner {
@@ -27,52 +39,85 @@ interface Owner {
   readonly person: shield.ShieldedPerson;
 }
 
-type Outgoing = Pick<Payment, "to" | "amount" | "memo">;
+type Outgoing = Pick<Payment, "to" | "amount" | "memo" | "confirm">;
 
 const syncTriesMax = 50;
 const syncPauseMs = 200;
 
-export async function openShielded(
-  account: Account,
-  options: {
-    readonly rpc: Rpc;
-    readonly prover: Prover | undefined;
-    readonly cacheDirectory: string | undefined;
-    readonly provingKey: string | undefined;
-  },
-): Promise<ShieldedAccount> {
-  const { rpc, prover, provingKey } = options;
-  const cacheDirectory = cacheDirectoryOf(options.cacheDirectory);
-  const chain = await contextOf(rpc).chain();
-  const [keys, cipher] = [keysFromSecret(Account.keyOf(account).secretKey), await loadNoteCipher()];
-  const person = { chain, name: account.address, keys, cipher, reader: { key: keys, cipher } };
-  const ownerWith = (memo?: string): Owner => {
-    return {
-      account,
-      person,
-      context: contextOf(rpc, { memo, prover, cacheDirectory, provingKey }),
-    };
-  };
-  let last: Promise<unknown> = Promise.resolve();
-  const inTurn = <Value>(work: () => Promise<Value>): Promise<Value> => {
-    const result = last.then(work);
-    last = Promise.allSettled([result]);
-    return result;
-  };
+interface Options extends ShieldedOptions {
+  readonly rpc: Rpc;
+  readonly prover?: Prover | undefined;
+}
+
+type InTurn = <Value>(work: () => Promise<Value>) => Promise<Value>;
+
+export async function openShielded(holder: Account, options: Options): Promise<ShieldedAccount> {
+  const { payer: account = holder } = options;
+  assertAccount(account);
+  const chain = await contextOf(options.rpc).chain();
+  const [keys, cipher] = [keysFromSecret(Account.keyOf(holder).secretKey), await loadNoteCipher()];
+  const person = { chain, name: holder.address, keys, cipher, reader: { key: keys, cipher } };
+  const ownerWith = (memo?: string): Owner => ({
+    account,
+    person,
+    context: contextFor(options, memo),
+  });
+  const inTurn = createTurns();
   return {
+    ...viewOf(person.reader, { options, inTurn }),
     address: textFromAddress(addressOf(keys, cipher), chain.prefix),
-    balance: () => inTurn(async () => (await holdings(ownerWith())).free),
-    reserved: () => inTurn(async () => (await holdings(ownerWith())).reserved),
+    viewingKey: () => textFromViewingKey(keys, chain.prefix),
+    maxPayment: () => inTurn(() => maxPayment(ownerWith())),
     sendAcross: (purchase) => inTurn(() => buy(ownerWith(), purchase)),
     waitAcross: async (hash) => (await import("./purchase.ts")).waitPurchase(ownerWith(), hash),
-    deposit: (amount) => inTurn(() => deposit(ownerWith(), amount)),
+    deposit: (amount, asked) => inTurn(() => deposit(ownerWith(), { ...asked, amount })),
     pay: (payment) => inTurn(() => pay(ownerWith(payment.memo), payment)),
     withdraw: (payment) => inTurn(() => withdraw(ownerWith(payment.memo), payment)),
   };
 }
 
-async function holdings({ context, person }: Owner): Promise<shield.Holdings> {
-  return shield.holdingsOf(await shield.syncScan(context, person.reader));
+export async function openView(viewingKey: string, options: Options): Promise<ShieldedView> {
+  const { prefix } = await contextOf(options.rpc).chain();
+  const reader = { key: viewingKeyFromText(viewingKey, prefix), cipher: await loadNoteCipher() };
+  return viewOf(reader, { options, inTurn: createTurns() });
+}
+
+function viewOf(
+  reader: shield.Reader,
+  { options, inTurn }: { readonly options: Options; readonly inTurn: InTurn },
+): ShieldedView {
+  const holdings = async (): Promise<shield.Holdings> =>
+    shield.holdingsOf(await inTurn(() => shield.syncScan(contextFor(options), reader)));
+  return {
+    balance: async () => (await holdings()).free,
+    reserved: async () => (await holdings()).reserved,
+    history: () => inTurn(() => shield.historyOf(contextFor(options), reader)),
+    receipt: async (number) =>
+      (await inTurn(() => shield.createReceipt(contextFor(options), { reader, number }))).receipt,
+  };
+}
+
+function contextFor(options: Options, memo?: string): CallContext {
+  const { rpc, prover, provingKey, provingFiles, onProgress: progress } = options;
+  const cacheDirectory = cacheDirectoryOf(options.cacheDirectory);
+  const say = (stage: string): void => progress?.({ stage, done: 0 });
+  const flags = { provingFiles };
+  return contextOf(rpc, { memo, prover, cacheDirectory, provingKey, flags, progress, say });
+}
+
+function createTurns(): InTurn {
+  let last: Promise<unknown> = Promise.resolve();
+  return (work) => {
+    const result = last.then(work);
+    last = Promise.allSettled([result]);
+    return result;
+  };
+}
+
+async function maxPayment({ context, person }: Owner): Promise<bigint> {
+  const synced = await shield.syncScan(context, person.reader);
+  const fee = priceOf(context, person.chain).amount * synced.pool.gas;
+  return shield.amountMaxOf(shield.holdingsOf(synced).notes, fee);
 }
 
 async function buy(owner: Owner, purchase: ShieldedPurchase): Promise<PurchaseOutcome> {
@@ -80,43 +125,56 @@ async function buy(owner: Owner, purchase: ShieldedPurchase): Promise<PurchaseOu
   return (await import("./purchase.ts")).sendPurchase(owner, purchase);
 }
 
-async function deposit(owner: Owner, amount: bigint): Promise<Receipt> {
+async function deposit(
+  owner: Owner,
+  asked: Pick<Outgoing, "amount" | "confirm">,
+): Promise<Receipt> {
   const { context, account, person } = owner;
+  const { amount } = asked;
   assertPositive(amount);
-  const from = publicKeyOf(account);
+  const from = { name: account.address, address: Account.bytesOf(account) };
   const spent = [{ denom: pyr.base, amount }];
   await assertHolds(context, { chain: person.chain, from, spent });
   const message = await shield.proveDeposit(context, { person, depositor: from.address, amount });
-  return settled(owner, await transact(context, { from: account, messages: [message], spent }));
+  return settled(
+    owner,
+    await transact(context, { ...asked, from: account, messages: [message], spent }),
+  );
 }
 
-async function pay(owner: Owner, { to, amount }: Outgoing): Promise<Receipt> {
+async function pay(owner: Owner, { to, amount, confirm }: Outgoing): Promise<Receipt> {
   const { context, person } = owner;
   assertPositive(amount);
   await refuseSecrets(context, { texts: [to], place: "argument" });
   const memo = await shield.memoOf(context);
   const made = { to: addressFromText(to, person.chain.prefix), amount, memo };
-  return spend(owner, { amount, made, withdrawal: undefined });
+  return spend(owner, { amount, confirm, made, withdrawal: undefined });
 }
 
-async function withdraw(owner: Owner, { to, amount }: Outgoing): Promise<Receipt> {
+async function withdraw(owner: Owner, { to, amount, confirm }: Outgoing): Promise<Receipt> {
   const { context } = owner;
   const { chain } = owner.person;
   assertPositive(amount);
   const party = await partyOf(context, { address: to, prefix: chain.prefix });
   await refuseLostRecipient(context, { to: party, chain });
   const withdrawal = { to: party.address, amount, memo: await shield.memoOf(context) };
-  return spend(owner, { amount, made: undefined, withdrawal });
+  return spend(owner, { amount, confirm, made: undefined, withdrawal });
 }
 
 async function spend(
   owner: Owner,
-  outgoing: Pick<shield.Payment, "amount" | "made" | "withdrawal">,
+  outgoing: Pick<shield.Payment, "amount" | "made" | "withdrawal"> & {
+    readonly confirm: Outgoing["confirm"];
+  },
 ): Promise<Receipt> {
   const { context, person } = owner;
   const synced = await shield.syncScan(context, person.reader);
   const payment = { ...outgoing, denom: pyr.base, doing: [], shown: "" };
   const plan = shield.planFor(context, { person, payment, synced });
+  const fee = plan.fee * BigInt(shield.stepsOf(plan.chosen));
+  if ((await outgoing.confirm?.({ fee })) === false) {
+    throw new ChainError({ code: "REFUSED_BY_USER", message: "nothing was proved or sent" });
+  }
   const ready = await shield.mergeAll(context, { plan, person, synced }).catch(shield.explainMerge);
   const { found } = await shield.sendPlanned(context, { plan, person, ready });
   return settled(owner, defined(found, "a program waits for the block"));

@@ -31,6 +31,7 @@ export interface SqlResult {
 
 const wideInteger = /^(?:U?BIGINT|U?HUGEINT|BIGNUM)$/;
 
+/** @internal Left out of the published types, which must not need Node's. */
 export async function sqlAt(
   nearest: Pick<NearestNode, "call">,
   { query, revision, parameters = [] }: SqlOptions & { readonly query: string },

@@ -51,6 +51,7 @@ export interface TableClient {
   dropIndex(table: string, column: string): Promise<void>;
 }
 
+/** @internal Left out of the published types, which must not need Node's. */
 export function tablesAt(nearest: NearestNode): TableClient {
   const change = <Request>(
     method: Method<Request, etcd.TablesResponse>,

@@ -2,6 +2,7 @@ import type { Id, Sending } from "#actions";
 import type { Governance } from "#governance";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
+import type { ShieldedHistory, ShieldedNote, ShieldedPayment } from "#shield";
 import type { Account, Receipt } from "#tx";
 import type { Grants } from "#grants";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
@@ -22,6 +23,7 @@ export type {
 export type { HistoryEntry, HistoryOptions, HistoryPage, Movement, MovementKind } from "#history";
 export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#staking";
 export type { Allowance, AllowanceTerms, Grant, Grants, GrantTerms } from "#grants";
+export type { ShieldedHistory, ShieldedNote, ShieldedPayment };
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
@@ -106,6 +108,10 @@ export interface Client {
   verifyRecord(proof: RecordProof): Promise<VerifiedRecord>;
   /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
   shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
+  /** Reads notes by a viewing key, `pyrview1…`. */
+  viewShielded(viewingKey: string, options?: ShieldedOptions): Promise<ShieldedView>;
+  /** The payment that a receipt shows. Count each `number` once. A false one is `RECEIPT_FALSE`. */
+  verifyReceipt(receipt: string): Promise<ShieldedPayment>;
 }
 
 export interface AcrossTransaction extends Omit<AcrossRequest, "sender"> {
@@ -147,16 +153,34 @@ export interface ShieldedOptions {
   readonly cacheDirectory?: string;
   /** A file or URL of the chain's proving key, tried before the URL that the chain names. */
   readonly provingKey?: string;
+  /** In a page: the URL of the folder that `pyralog prover export` wrote; `/proving/` by default. */
+  readonly provingFiles?: string;
+  /** The public account that pays deposits and sends cross-cluster transactions, such as Keplr's. */
+  readonly payer?: Account;
+  /** Gets each stage of long work in words; `done` goes from 0 to 1 where it is known. */
+  readonly onProgress?: (progress: { readonly stage: string; readonly done: number }) => void;
 }
 
-/** Amounts are in apyr. Calls on one object run one after the other, so no note is spent twice. */
-export interface ShieldedAccount {
-  /** `pyrshield1…`: where others pay privately. */
-  readonly address: string;
+/** What a viewing key allows. */
+export interface ShieldedView {
   /** The sum of the notes that can be spent. */
   balance(): Promise<bigint>;
   /** The sum of the notes that wait for the outcome of a cross-cluster transaction. */
   reserved(): Promise<bigint>;
+  /** Notes, payments to others, and withdrawals. */
+  history(): Promise<ShieldedHistory>;
+  /** A text that shows anybody the payment of this number, and nothing else. */
+  receipt(number: number): Promise<string>;
+}
+
+/** Amounts are in apyr. Calls on one object run one after the other, so no note is spent twice. */
+export interface ShieldedAccount extends ShieldedView {
+  /** `pyrshield1…`: where others pay privately. */
+  readonly address: string;
+  /** Whoever has it sees all of the account's private payments for ever, and can spend nothing. */
+  viewingKey(): string;
+  /** The most that `pay` or `withdraw` can send, after the fees. */
+  maxPayment(): Promise<bigint>;
   /**
    * Runs a cross-cluster transaction that pays privately if it commits. The public account is its
    * sender, and pays its fee. After `NOT_FINAL`, call `waitAcross(error.facts.hash)`.
@@ -165,9 +189,9 @@ export interface ShieldedAccount {
   /** Waits for the outcome of such a transaction, and decrypts what it read. */
   waitAcross(hash: string): Promise<PurchaseOutcome>;
   /** Moves coins of the public account into the pool. The account and the amount are public. */
-  deposit(amount: bigint): Promise<Receipt>;
+  deposit(amount: bigint, options?: Pick<Payment, "confirm">): Promise<Receipt>;
   /** Pays a shielded address. Only the fee is public, and only the receiver can read the memo. */
-  pay(payment: Pick<Payment, "to" | "amount" | "memo">): Promise<Receipt>;
+  pay(payment: Pick<Payment, "to" | "amount" | "memo" | "confirm">): Promise<Receipt>;
   /** Pays a public address from the pool. Everything but the payer is public. */
-  withdraw(payment: Pick<Payment, "to" | "amount" | "memo">): Promise<Receipt>;
+  withdraw(payment: Pick<Payment, "to" | "amount" | "memo" | "confirm">): Promise<Receipt>;
 }

@@ -33,3 +33,11 @@ export function chooseNotes<Note extends Worth>(
 export function stepsOf(notes: readonly unknown[]): number {
   return Math.max(1, notes.length - 1);
 }
+
+/** The largest amount that the notes pay. A note worth no more than a fee adds nothing. */
+export function amountMaxOf(notes: readonly Worth[], fee: bigint): bigint {
+  const falling = notes.toSorted((a, b) => Number(b.amount - a.amount));
+  const useful = falling.filter(({ amount }, index) => index < 2 || amount > fee);
+  const left = useful.reduce((sum, { amount }) => sum + amount, -fee * BigInt(stepsOf(useful)));
+  return left > 0n ? left : 0n;
+}

@@ -37,7 +37,6 @@ export async function proveDeposit(
     },
     { ...person, scan },
   );
-  context.output.say("The proof comes first, and then what the deposit costs.");
   const proof = await proveSplit(context, { split, pool });
   const { depositWire } = shieldedWires;
   const value = depositWire.encode({

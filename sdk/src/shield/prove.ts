@@ -14,7 +14,10 @@ export async function proveSplit(
   try {
     const progress = sayingStages(context);
     const { provingFiles } = context.options;
-    return await prover.prove(split, { folder, verificationKey, key, provingFiles, progress });
+    const options = { folder, verificationKey, key, provingFiles, progress };
+    const proof = await prover.prove(split, options);
+    context.output.progress?.({ stage: "Sending", done: 0 });
+    return proof;
   } catch (cause) {
     if (!(cause instanceof Error)) throw cause;
     const message = `nothing was sent, because there is no proof. ${cause.message}`;

@@ -62,6 +62,45 @@ describe("private payments in pyralog-network/client", () => {
     assert.equal(await bob.balance(), 2n * pyr);
   });
 
+  it("lists notes and payments, for a viewing key too, and shows one payment by a receipt", async () => {
+    await alice.deposit(5n * pyr);
+    await alice.pay({ to: bob.address, amount: 2n * pyr, memo: "invoice" });
+    const view = await client.viewShielded(alice.viewingKey(), { cacheDirectory });
+    const { notes, payments } = await view.history();
+    assert.deepEqual(
+      notes.map(({ amount, spentAt }) => [amount, spentAt !== undefined]),
+      [
+        [5n * pyr, true],
+        [3n * pyr - fee, false],
+      ],
+    );
+    const [paid] = payments;
+    assert.deepEqual([paid.to, paid.amount, paid.memo], [bob.address, 2n * pyr, "invoice"]);
+    assert.deepEqual(await client.verifyReceipt(await alice.receipt(paid.number)), paid);
+    await assert.rejects(bob.receipt(paid.number), { code: "USAGE" });
+  });
+
+  it("pays its maximum and no more, for the fee that it asked to confirm", async () => {
+    for (const amount of [pyr, pyr, pyr, fee / 2n]) await alice.deposit(amount);
+    const [to, amount] = [bob.address, await alice.maxPayment()];
+    await assert.rejects(alice.pay({ to, amount: amount + 1n }), { code: "FUNDS_INSUFFICIENT" });
+    await assert.rejects(alice.pay({ to, amount, confirm: () => false }), {
+      code: "REFUSED_BY_USER",
+    });
+    const confirm = mock.fn(() => true);
+    await alice.pay({ to, amount, confirm });
+    assert.deepEqual(confirm.mock.calls[0].arguments, [{ fee: 3n * pyr - amount }]);
+  });
+
+  it("deposits from another account's coins, and reports progress", async () => {
+    const [payer, stages] = [await accountFromPhrase(createPhrase()), []];
+    chain.fund(payer.address, 2n * pyr);
+    const onProgress = ({ stage }) => stages.push(stage);
+    await (await client.shielded(bobInPublic, { cacheDirectory, payer, onProgress })).deposit(pyr);
+    assert.equal(await bob.balance(), pyr);
+    assert.equal(stages.at(-1), "Sending");
+  });
+
   it("merges notes where two do not cover the payment", async () => {
     for (const amount of [pyr, pyr, pyr]) await alice.deposit(amount);
     await alice.pay({ to: bob.address, amount: 3n * pyr - 2n * fee });

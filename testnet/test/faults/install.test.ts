@@ -11,6 +11,7 @@ import pg from "pg";
 import { ownRelease, releaseName } from "@pyralog/node/config";
 import { aHome, gone, removeHome } from "../e2e/a-local-network.ts";
 import { portOf } from "../e2e/port-of.ts";
+import { describeDapp } from "./applications/a-shop.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const basePort = portOf(0);
@@ -116,6 +117,8 @@ describe("the installed package", function () {
     // The name of a built prover is the hash of its sources.
     assert.match(run(folder, "npx", "--no", "pyralog", "prover", "status"), /^prover /);
   });
+
+  describeDapp(() => ({ folder, rpc, run: (...command) => run(folder, ...command) }));
 
   it("comes from a git repository too, and then README's program pays", () => {
     const other = anEmptyFolder();

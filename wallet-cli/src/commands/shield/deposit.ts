@@ -13,6 +13,7 @@ export async function depositShielded(context: Context, text: string): Promise<v
   const coin = shieldedCoin(text, actor);
   await assertHolds(context, { chain, from: context.keystore.show(actor.name), spent: [coin] });
   const person = await shieldedPerson(context);
+  context.output.say("The proof comes first, and then what the deposit costs.");
   const message = await proveDeposit(context, {
     person,
     depositor: actor.bytes,

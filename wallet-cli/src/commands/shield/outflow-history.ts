@@ -2,25 +2,22 @@ import type { Json } from "@pyralog/chain/types";
 import type { Chain } from "@pyralog/sdk/client";
 import { displayFromAmount, plain } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
-import type { Outflow } from "@pyralog/sdk/shield";
+import type { ShieldedHistory } from "@pyralog/sdk/shield";
 
 interface History {
   readonly json: { readonly withdrawals: Json; readonly unexplained: Json };
   readonly lines: readonly string[];
 }
 
-export function outflowHistory(outflows: readonly Outflow[], { denominations }: Chain): History {
+export function outflowHistory(history: ShieldedHistory, { denominations }: Chain): History {
   const denom = denominations[0]?.base ?? "apyr";
   const display = (amount: string): string =>
     displayFromAmount({ denom, amount: BigInt(amount) }, denominations);
-  const withdrawals = outflows.flatMap(({ height, publicSide }) => {
-    if (publicSide === undefined || publicSide.to === "") return [];
-    const { amount, fee, ...rest } = publicSide;
-    return [{ amount: String(amount), denom, fee: String(fee), height: Number(height), ...rest }];
+  const withdrawals = history.withdrawals.map(({ amount, fee, height, ...rest }) => {
+    return { amount: String(amount), denom, fee: String(fee), height, ...rest };
   });
-  const unexplained = outflows.flatMap(({ height, amount, publicSide }) => {
-    const rest = amount - (publicSide === undefined ? 0n : publicSide.amount + publicSide.fee);
-    return rest === 0n ? [] : [{ amount: String(rest), denom, height: Number(height) }];
+  const unexplained = history.unexplained.map(({ amount, height }) => {
+    return { amount: String(amount), denom, height };
   });
   const withdrawn = tableFromRows(
     ["withdrawn", "height", "to", "memo"],

@@ -4,8 +4,7 @@ import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { outflowHistory } from "./outflow-history.ts";
 import { shieldedPerson, shieldedReader } from "./person.ts";
-import { holdingsOf, syncScan } from "@pyralog/sdk/shield";
-import { explainOutflows } from "./withdrawals.ts";
+import { historyOf, holdingsOf, syncScan } from "@pyralog/sdk/shield";
 
 const textMax = 24;
 
@@ -51,30 +50,24 @@ export async function syncShielded(context: Context, viewKey: string | undefined
 
 /** Notes by their numbers, spent ones too, payments to others, and withdrawals. */
 export async function listNotes(context: Context, viewKey: string | undefined): Promise<void> {
-  const reader = await shieldedReader(context, viewKey);
-  const { scan, reserved } = await syncScan(context, reader);
+  const history = await historyOf(context, await shieldedReader(context, viewKey));
   const chain = await context.chain();
-  const { denominations, prefix } = chain;
-  const left = outflowHistory(await explainOutflows(context, { scan, reader }), chain);
+  const { denominations } = chain;
+  const left = outflowHistory(history, chain);
   const denom = denominations[0]?.base ?? "apyr";
   const display = (amount: bigint): string => displayFromAmount({ denom, amount }, denominations);
-  const notes = scan.notes.map(({ position, amount, memo, height, spentAt, nullifier }) => ({
-    number: Number(position),
+  const notes = history.notes.map(({ number, amount, memo, height, spentAt, reservedBy }) => ({
+    number,
     amount: amount.toString(),
     denom,
     memo,
-    height: Number(height),
-    spentAt: spentAt === undefined ? null : Number(spentAt),
-    ...(reserved.has(nullifier) ? { reservedBy: String(reserved.get(nullifier)) } : {}),
+    height,
+    spentAt: spentAt ?? null,
+    ...(reservedBy === undefined ? {} : { reservedBy: String(reservedBy) }),
   }));
-  const payments = scan.payments.map(({ position, amount, memo, height, to }) => ({
-    number: Number(position),
-    amount: amount.toString(),
-    denom,
-    memo,
-    height: Number(height),
-    to: textFromAddress(to, prefix),
-  }));
+  const payments = history.payments.map(({ number, amount, memo, height, to }) => {
+    return { number, amount: amount.toString(), denom, memo, height, to };
+  });
   const rows = [
     ...notes.map((note) => ({ ...note, to: "", is: stateOf(note) })),
     ...payments.map((payment) => ({ ...payment, is: "paid" })),

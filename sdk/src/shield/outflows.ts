@@ -5,21 +5,16 @@
 import { fromBigEndian } from "@pyralog/chain/base";
 import { authInfoWire, txBodyWire, txRawWire } from "@pyralog/chain/codec";
 import { shieldedWires } from "@pyralog/circuits/notes";
-import { ClientError, searchTransfers, transferPageSize } from "@pyralog/sdk/client";
-import type { Context } from "../context.ts";
-import {
-  ScanFile,
-  type Outflow,
-  type PublicSide,
-  type Reader,
-  type Scan,
-} from "@pyralog/sdk/shield";
+import { ClientError, searchTransfers, transferPageSize } from "#client";
+import type { CallContext } from "#context";
+import { ScanFile } from "./scan-file.ts";
+import type { Outflow, PublicSide, Reader, Scan } from "./scan.ts";
 
 const { transferWire } = shieldedWires;
 
 /** Looks up the transactions that the scan lacks, and saves them: a node may prune them later. */
 export async function explainOutflows(
-  context: Context,
+  context: CallContext,
   { scan, reader }: { readonly scan: Scan; readonly reader: Reader },
 ): Promise<readonly Outflow[]> {
   const open = scan.outflows.filter(({ publicSide }) => publicSide === undefined);
@@ -44,7 +39,7 @@ export async function explainOutflows(
 
 /** By nullifier. */
 async function publicSidesOf(
-  { rpc, output }: Context,
+  { rpc, output }: CallContext,
   page: bigint,
 ): Promise<ReadonlyMap<bigint, PublicSide>> {
   try {
