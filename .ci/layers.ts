@@ -61,7 +61,7 @@ export const layers: readonly (readonly string[])[] = [
   ["node/runtime"],
   ["sdk/platform"],
   ["sdk/client", "sdk/keys", "sdk/text", "sdk/words"],
-  ["sdk/changes", "sdk/context"],
+  ["sdk/changes", "sdk/context", "sdk/history-log"],
   ["sdk/contracts", "sdk/files", "sdk/verify"],
   ["sdk/tx"],
   ["sdk/actions"],

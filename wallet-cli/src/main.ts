@@ -19,6 +19,7 @@ import {
   defineRollup,
   defineShield,
   defineSql,
+  defineHistory,
   defineIndex,
   defineTable,
   defineStake,
@@ -77,6 +78,7 @@ defineData(noun("data", "the records of a cluster"));
 defineSql(noun("sql", "query the records of a cluster with SQL"));
 defineTable(noun("table", "named, typed views of prefixes"));
 defineIndex(noun("index", "secondary indexes of tables"));
+defineHistory(noun("history", "tamper-evident logs of prefixes"));
 defineReplica(noun("replica", "replication between clusters"));
 defineShard(noun("shard", "spread prefixes over several clusters"));
 defineActors(noun("actors", "durable objects with mailboxes and timers"));

@@ -12,6 +12,7 @@ import {
   type Site,
 } from "../../../testnet/src/simulator/cluster/replication/sim-federation.ts";
 import { putInside } from "../cluster/mvcc/a-cluster.ts";
+import { assertAudited, portOfMember, storyOf } from "../cluster/history/a-log.ts";
 import { ABackup, recordsOf } from "./a-backup.ts";
 
 const prefixes = ["/a/", "/b/", "/c/"];
@@ -154,6 +155,24 @@ describe("a snapshot of all shards", () => {
       assert.deepEqual([state, keysTotal, bytes > 0], ["ready", 1, true]);
       assert.equal(machine.leases.get(7n)?.ttl, 600);
       assert.deepEqual([...machine.leases.keysOf(7n)], ["/b/1"]);
+    })(1));
+
+  it("keeps the history logs whole, and logs the later writes that it lacks", () =>
+    played(async (shards) => {
+      const { history } = shards.replicator(0).sharding;
+      for (const prefix of prefixes)
+        await history.call({ enable: { prefix: bytesFromText(prefix) } });
+      const { logs, file } = await shards.during(async () => {
+        const listed = await history.call({});
+        return { logs: listed.logs, file: await shards.snapshot(1) };
+      });
+      await shards.restore(file);
+      const site = shards.federation.site(0);
+      const port = portOfMember(site.member(nameOf(site)));
+      for (const log of logs) await assertAudited(port, { prefix: log.prefix, heads: [log] });
+      const keys = prefixes.flatMap((prefix) => [0, 1, 2].map((writer) => prefix + writer));
+      const stories = await Promise.all(keys.map((key) => storyOf(port, key)));
+      assert.ok(stories.flat().some((change) => change.endsWith("by restore")));
     })(1));
 
   it("names a shard that cannot be reached", () =>

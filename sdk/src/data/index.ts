@@ -3,6 +3,7 @@ export { bulkMethods } from "./bulk-methods.ts";
 export { dataMethods } from "./data-methods.ts";
 export { grantMethods, inDoubtMethods } from "./grant-methods.ts";
 export { DataNode, hasStatus, type Method } from "./grpc.ts";
+export { historyPortAt, historyPortOf } from "./history-port.ts";
 export { rangeOf, type KeyRange, type Keys } from "./key-range.ts";
 export { NearestNode } from "./nearest-node.ts";
 export { accessOf, onNode, type Connection, type DataPlace } from "./on-node.ts";

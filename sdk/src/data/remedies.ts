@@ -16,6 +16,11 @@ const remedies = new Map([
   ["key is held by a transaction across clusters", "Try again once the chain has decided it"],
   ["unknown service pyralog.cluster.v1.Shards", "This is etcd or an older node: it has no shards"],
   ["unknown service pyralog.cluster.v1.Tables", "This is etcd or an older node: it has no tables"],
+  [
+    "unknown service pyralog.cluster.v1.History",
+    "This is etcd or an older node: it has no history",
+  ],
+  ["no logged prefix holds this key", "`pyralog history list` shows the logs that you may read"],
   ["no table has this name", "`pyralog table list` shows those that you may read"],
   ["a table has this name already", "Change it with `pyralog table alter`, or drop it first"],
   ["does not fit a strict table", "`pyralog table show` has its columns"],

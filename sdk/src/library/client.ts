@@ -11,6 +11,7 @@ export { acrossTypes } from "./across.ts";
 export { connectData, type DataClient, type DataOptions } from "./data.ts";
 export type { SqlOptions, SqlResult } from "./sql.ts";
 export type { Conditions, FindOptions, Found } from "./find.ts";
+export type { Change, HistoryAudit, HistoryClient, HistoryLog } from "./history-log.ts";
 export type { Table, TableChanges, TableClient } from "./tables.ts";
 export type * from "./types.ts";
 

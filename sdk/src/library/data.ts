@@ -1,8 +1,9 @@
 /** Records of a replicated database, read and written at the nearest healthy cluster. */
 import { bytesFromText, ChainError, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { dataMethods, NearestNode, replicaMethods, ShardRouter } from "#data";
+import { dataMethods, historyPortAt, NearestNode, replicaMethods, ShardRouter } from "#data";
 import { findAt, type Conditions, type FindOptions, type Found } from "./find.ts";
+import { historyAt, type HistoryClient } from "./history-log.ts";
 import { tablesAt, type TableClient } from "./tables.ts";
 import { sqlAt, type SqlOptions, type SqlResult } from "./sql.ts";
 
@@ -38,6 +39,8 @@ export interface DataClient {
   /** The records of a table that meet all conditions, read through an index if one fits. */
   find(table: string, ...rest: [where?: Conditions, options?: FindOptions]): Promise<Found>;
   readonly tables: TableClient;
+  /** The tamper-evident logs of prefixes. */
+  readonly history: HistoryClient;
   close(): void;
 }
 
@@ -92,6 +95,7 @@ export async function connectData(options: DataOptions): Promise<DataClient> {
     sql: (query, at) => sqlAt(nearest, { ...at, query }),
     find: (table, ...[where = {}, at = {}]) => findAt(nearest, { ...at, table, where }),
     tables: tablesAt(nearest),
+    history: historyAt(historyPortAt(nearest)),
     endpointOf: (key) => router.nodeFor(bytesOf(key)).address,
     close: () => router.close(),
   };

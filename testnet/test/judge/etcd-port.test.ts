@@ -208,6 +208,12 @@ describe(`the data port of an etcd${missing}`, () => {
     }
   });
 
+  it("refuses a history by name", async () => {
+    const [request, response] = [etcd.historyEnableRequestWire, etcd.historyResponseWire];
+    const method = { path: "/pyralog.cluster.v1.History/Enable", request, response };
+    await assert.rejects(node.through.call(method, request.empty()), /engine = "etcd": a history/);
+  });
+
   it("refuses shards by name", async () => {
     const [request, response] = [etcd.shardRequestWire, etcd.shardsResponseWire];
     for (const name of ["Map", "Join", "List", "Add", "Move", "Remove"]) {

@@ -19,4 +19,5 @@ export { defineSql } from "./sql.ts";
 export { defineCompletion } from "./completion.ts";
 export { helpLayout, taskHeading } from "./help.ts";
 export { acceptOtherSpellings } from "./spellings.ts";
+export { defineHistory } from "./history.ts";
 export { defineIndex, defineTable } from "./table.ts";

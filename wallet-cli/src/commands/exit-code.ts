@@ -58,6 +58,10 @@ const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["REPLICA_INVALID", exitCodes.proofFailed],
   ["RECEIPT_FALSE", exitCodes.proofFailed],
   ["RECORD_PROOF_FALSE", exitCodes.proofFailed],
+  ["HISTORY_PROOF_INVALID", exitCodes.proofFailed],
+  ["HISTORY_AUDIT_FAILED", exitCodes.proofFailed],
+  ["HISTORY_NOT_ANCHORED", exitCodes.notFinal],
+  ["HISTORY_STALLED", exitCodes.notFinal],
 ]);
 
 /** The Cosmos SDK's code for insufficient funds. */

@@ -97,5 +97,6 @@ export {
 export { callActor, listDeadLetters, runActors, sendToActor, showActor } from "./actors/verbs.ts";
 export { evaluateVdf, openFile, sealFile, verifyVdf } from "./delay/verbs.ts";
 export { runSql } from "./sql/verbs.ts";
+export * from "./history/verbs.ts";
 export * from "./table/verbs.ts";
 export { CommandError, refuseSecrets, secretTyped, type Place } from "@pyralog/sdk/context";

@@ -1,0 +1,75 @@
+import type { Command } from "commander";
+import { atPlace, placeIn } from "./data-place.ts";
+import { givenIn, run, textsIn } from "./run.ts";
+
+const revision = "--rev, --revision <n>";
+const collect = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
+
+export function defineHistory(group: Command): void {
+  atPlace(group.command("enable <prefix>"))
+    .description("log every change under a prefix from now on; a log cannot be removed")
+    .action(
+      run(({ commands, context, args: [prefix = ""], own }) =>
+        commands.enableLog(context, { prefix, ...placeIn(own) }),
+      ),
+    );
+  atPlace(group.command("list"))
+    .description("show the logged prefixes that you may read")
+    .action(run(({ commands, context, own }) => commands.listLogs(context, placeIn(own))));
+  atPlace(group.command("log <key>"))
+    .description("show who changed a key, and when; newest first")
+    .option("--prefix", "all keys that begin with it")
+    .option(revision, "leave out later changes")
+    .option("--limit <n>", "at most this many changes")
+    .action(
+      run(({ commands, context, args: [key = ""], own }) =>
+        commands.showChanges(context, {
+          key,
+          isPrefix: own["prefix"] === true,
+          revision: givenIn(own["revision"]),
+          limit: givenIn(own["limit"]),
+          ...placeIn(own),
+        }),
+      ),
+    );
+  defineProofs(group);
+  atPlace(group.command("erase <key>"))
+    .description("delete a record, and remove its values from the log for good")
+    .option("--compact", "also compact the store, which ends reads of all older revisions")
+    .action(
+      run(({ commands, context, args: [key = ""], own }) =>
+        commands.eraseKey(context, { key, compact: own["compact"] === true, ...placeIn(own) }),
+      ),
+    );
+}
+
+function defineProofs(group: Command): void {
+  atPlace(group.command("prove <key>"))
+    .description("write a proof of a key's last change")
+    .option(revision, "the last change up to this revision")
+    .option("--no-value", "prove only who changed the key, and when")
+    .option("--output <file>", "- is standard output (default: history-LOG-ENTRY.json)")
+    .action(
+      run(({ commands, context, args: [key = ""], own }) =>
+        commands.proveKey(context, {
+          key,
+          revision: givenIn(own["revision"]),
+          withoutValue: own["value"] === false,
+          output: givenIn(own["output"]),
+          ...placeIn(own),
+        }),
+      ),
+    );
+  atPlace(group.command("audit <prefix>"))
+    .description("replay a log, and compare it with the records")
+    .option(
+      "--against <file>",
+      "an earlier proof that the log must extend; may be repeated",
+      collect,
+    )
+    .action(
+      run(({ commands, context, args: [prefix = ""], own }) =>
+        commands.auditLog(context, { prefix, against: textsIn(own["against"]), ...placeIn(own) }),
+      ),
+    );
+}

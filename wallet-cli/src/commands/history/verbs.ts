@@ -1,0 +1,8 @@
+import { later } from "../later.ts";
+
+export const enableLog = later(async () => (await import("./logs.ts")).enableLog);
+export const listLogs = later(async () => (await import("./logs.ts")).listLogs);
+export const showChanges = later(async () => (await import("./changes.ts")).showChanges);
+export const proveKey = later(async () => (await import("./prove.ts")).proveKey);
+export const auditLog = later(async () => (await import("./audit.ts")).auditLog);
+export const eraseKey = later(async () => (await import("./erase.ts")).eraseKey);
