@@ -2,7 +2,7 @@ import type { Command } from "commander";
 import { atPlace, placeIn } from "./data-place.ts";
 import { givenIn, run, textsIn } from "./run.ts";
 
-const revision = "--rev, --revision <n>";
+const revision = "--revision <n>";
 const collect = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
 
 export function defineHistory(group: Command): void {
