@@ -31,6 +31,7 @@ const mark = "used-by-";
 export const programs = [
   "circuits/src/prover/child.ts",
   "circuits/src/prover/thread.ts",
+  "circuits/src/totals-prover/thread.ts",
   "node/src/api/postgres/catalog/main.ts",
   "node/src/runtime/cluster/external-etcd-thread.ts",
   "node/src/runtime/cluster/thread.ts",

@@ -27,7 +27,7 @@ export { buildNativeProver, findNativeProver } from "./native-prover.ts";
 export { ProverError, type ProverErrorCode } from "./prover-error.ts";
 export type { KeyReference } from "./proving-files.ts";
 export type { ProverOptions, ProverProgress } from "./run-prover.ts";
-export { readProverSettings } from "./settings.ts";
+export { readProverSettings, type ProverSettings } from "./settings.ts";
 
 export { withLock } from "./build-lock.ts";
 export { coordinatesOf } from "./check-proof.ts";

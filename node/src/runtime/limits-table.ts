@@ -22,6 +22,7 @@ import {
   validatorsMax,
 } from "@pyralog/chain/types";
 import { grantLimits } from "@pyralog/governance/grants";
+import { totalsLimits } from "@pyralog/circuits/totals-wires";
 import { rotationLimits } from "@pyralog/governance/staking";
 import { backupLimits } from "#backup";
 import { pacingLimits, quotaLimits } from "#cluster/drivers";
@@ -76,6 +77,7 @@ const defaults = {
   "chain/storage": dealLimits,
   "governance/grants": grantLimits,
   "governance/staking": rotationLimits,
+  "circuits/totals": totalsLimits,
   genesis: consensusParamsDefault,
   "node/ports": { messageBytesMax },
   "node/io": wireLimitsDefault,

@@ -5,6 +5,6 @@ export { proofFrom, proofJson } from "./proof-file.ts";
 export { chosen, createProof, type Choice } from "./prove.ts";
 export { fetchPublished } from "./published.ts";
 export { RecordFile } from "./record-file.ts";
-export { listSnapshots, type Snapshot } from "./snapshots.ts";
+export { createDraft, listSnapshots, removeDraft, syncFolder, type Snapshot } from "./snapshots.ts";
 export { readPath } from "./tree-file.ts";
 export { checkProof } from "./verify.ts";

@@ -86,7 +86,7 @@ function isRunning(pid: number): boolean {
   }
 }
 
-function syncFolder(path: string): void {
+export function syncFolder(path: string): void {
   if (process.platform === "win32") return;
   const descriptor = fs.openSync(path, "r");
   try {

@@ -32,5 +32,7 @@ export async function connect(url: string, options: ConnectOptions = {}): Promis
   const client = await createClient(await atHead());
   const balance: Client["balance"] = async (address) =>
     (await createClient(await atHead())).balance(address);
-  return { ...client, balance };
+  const verifyTotal: Client["verifyTotal"] = async (...asked) =>
+    (await createClient(await atHead())).verifyTotal(...asked);
+  return { ...client, balance, verifyTotal };
 }

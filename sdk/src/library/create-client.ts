@@ -49,6 +49,10 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       return openRollup(account, { ...options, rpc });
     },
     verifyRecord: async (proof) => (await import("./commitments.ts")).verify(contextOf(rpc), proof),
+    verifyTotal: async (content, options) =>
+      (await import("#totals")).verifyTotal(contextOf(rpc), { ...options, content }),
+    totalCommitments: async (address) =>
+      (await import("#totals")).listTotalCommitments(contextOf(rpc), address),
     async shielded(account, options) {
       assertAccount(account);
       // Imported lazily: the note hash takes longer to load than a whole public payment takes.

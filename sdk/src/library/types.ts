@@ -3,6 +3,7 @@ import type { Governance } from "#governance";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
 import type { ShieldedHistory, ShieldedNote, ShieldedPayment } from "#shield";
+import type { PublishedTotal, VerifiedTotal, VerifyTotalOptions } from "#totals";
 import type { Account, Receipt } from "#tx";
 import type { Grants } from "#grants";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
@@ -24,13 +25,14 @@ export type { HistoryEntry, HistoryOptions, HistoryPage, Movement, MovementKind 
 export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#staking";
 export type { Allowance, AllowanceTerms, Grant, Grants, GrantTerms } from "#grants";
 export type { ShieldedHistory, ShieldedNote, ShieldedPayment };
+export type { PublishedTotal, VerifiedTotal, VerifyTotalOptions };
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
 export interface ConnectOptions {
   /**
-   * Proves `chainId` and `balance`; a failed proof is `PROOF_FAILED`. Every other method then fails
-   * with `NOT_PROVABLE`: send through a second client.
+   * Proves `chainId`, `balance` and `verifyTotal`; a failed proof is `PROOF_FAILED`. Every other
+   * method then fails with `NOT_PROVABLE`: send through a second client.
    */
   readonly verify?: {
     /** `HEIGHT:HASH` of a recent block that you trust. */
@@ -106,6 +108,10 @@ export interface Client {
   rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
   /** Checks a record's proof against the chain alone. A false one is `RECORD_PROOF_FALSE`. */
   verifyRecord(proof: RecordProof): Promise<VerifiedRecord>;
+  /** Checks the file of a total's proof against the chain alone. A false one is `TOTAL_FALSE`. */
+  verifyTotal(proof: Uint8Array, options?: VerifyTotalOptions): Promise<VerifiedTotal>;
+  /** What an account has committed to for totals, the oldest first. */
+  totalCommitments(address: string): Promise<readonly PublishedTotal[]>;
   /** Opens an account's notes in the shielded pool: the same that `pyralog shield` sees. */
   shielded(account: Account, options?: ShieldedOptions): Promise<ShieldedAccount>;
   /** Reads notes by a viewing key, `pyrview1…`. */

@@ -57,6 +57,10 @@ const modules: ReadonlyMap<string, Create> = new Map<string, Create>([
   ["membership", (version) => createMembershipModule(staking, version)],
   ["checkpoints", () => createCheckpointsModule({ staking, bls: nativeBls, crypto: undefined })],
   ["proofkeys", async () => (await import("@pyralog/circuits/proof-keys")).createProofKeysModule()],
+  [
+    "totals",
+    async () => (await import("@pyralog/circuits/total-commitments")).createTotalsModule(),
+  ],
   ["rollup", async () => (await import("@pyralog/circuits/rollup")).createRollupModule(forRollup)],
 ]);
 

@@ -18,6 +18,7 @@ import type { Sentence, Speaker } from "./sentence.ts";
 import { shieldedSentences } from "./shielded.ts";
 import { stakingSentences } from "./staking.ts";
 import { storageSentences } from "./storage.ts";
+import { totalsSentences } from "./totals.ts";
 
 export {
   anyFromJson,
@@ -45,6 +46,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...storageSentences,
     ...checkpointSentences,
     ...computeSentences,
+    ...totalsSentences,
   ].map((each) => [each.typeUrl, each]),
 );
 

@@ -24,6 +24,7 @@ import { soakSimulator } from "./soak/sim.ts";
 import { soakStake } from "./soak/stake.ts";
 import { soakStark } from "./soak/stark.ts";
 import { soakSync } from "./soak/sync.ts";
+import { soakTotals } from "./soak/totals.ts";
 import { soakTwins } from "./soak/twins.ts";
 import { soakUpgrade } from "./soak/upgrade.ts";
 import type { SoakOptions, SoakReport } from "./soak/suite.ts";
@@ -52,6 +53,7 @@ const suites: ReadonlyMap<string, Suite> = new Map([
   ["stake", soakStake],
   ["stark", soakStark],
   ["sync", soakSync],
+  ["totals", soakTotals],
   ["twins", soakTwins],
   ["upgrade", soakUpgrade],
 ]);

@@ -54,13 +54,13 @@ describe("the native prover (needs testnet/tools/install-programs.sh)", function
         GOCACHE: goCache,
         PYRALOG_PROVER: prover,
       };
-      const args = [wallet, "prover", verb, "--json", "--home", folder];
+      const args = [wallet, "prover", ...verb.split(" "), "--json", "--home", folder];
       return JSON.parse(
         execFileSync(process.execPath, args, { env, encoding: "utf8", stdio: "pipe" }),
       );
     };
     assert.equal(run("status").prover, "wasm");
-    const { path } = run("build");
+    const { path } = run("build groth16");
     assert.ok(path !== null && path.startsWith(folder));
     assert.equal(run("status").path, path);
     assert.equal(run("status", "wasm").prover, "wasm");

@@ -71,15 +71,15 @@ function defineProofs(proof: Command): void {
       ),
     );
   proof
-    .command("verify <circuit> [proof] [public]")
-    .description("verify proof.json and public.json for a circuit, by number, folder or key file")
+    .command("verify <file|circuit> [proof] [public]")
+    .description(
+      "verify a total's proof file against the chain; or proof.json and public.json for a " +
+        "circuit, by number, folder or key file",
+    )
+    .option("--owners <addresses>", "for a total: the accounts that it must sum, with commas")
     .action(
-      run(({ commands, context, args: [circuit = "", file, signals] }) =>
-        commands.verifyProof(context, {
-          circuit,
-          proof: file ?? "proof.json",
-          public: signals ?? "public.json",
-        }),
+      run(({ commands, context, args: [subject = "", ...files], own }) =>
+        commands.verifyAnyProof(context, { subject, files, owners: givenIn(own["owners"]) }),
       ),
     );
 }

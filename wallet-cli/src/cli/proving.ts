@@ -105,9 +105,12 @@ function defineFinalize(ceremony: Command): void {
 
 export function defineProver(prover: Command): void {
   prover
-    .command("build")
-    .description("build the native prover, which is several times faster; needs Go")
-    .action(run(({ commands, context }) => commands.buildProver(context)));
+    .command("build [prover]")
+    .description(
+      "build the native provers, which are several times faster: groth16 needs Go, and totals " +
+        "Rust (default: each that can be built)",
+    )
+    .action(run(({ commands, context, args: [name] }) => commands.buildProver(context, name)));
   prover
     .command("export <folder>")
     .description("write the two files with which a web page proves private payments")

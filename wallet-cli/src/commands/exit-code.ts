@@ -62,6 +62,7 @@ const byCode: ReadonlyMap<string, ExitCode> = new Map<string, ExitCode>([
   ["HISTORY_AUDIT_FAILED", exitCodes.proofFailed],
   ["HISTORY_NOT_ANCHORED", exitCodes.notFinal],
   ["HISTORY_STALLED", exitCodes.notFinal],
+  ["TOTAL_FALSE", exitCodes.proofFailed],
 ]);
 
 /** The Cosmos SDK's code for insufficient funds. */

@@ -44,7 +44,10 @@ export interface Wallet {
   /** Adds a key with a phrase of its own; gives its bech32 address. */
   addKey(name: string, options?: { readonly dev?: boolean }): Promise<string>;
   /** The same for tests that open keys often: the password is derived in no time. */
-  addQuickKey(name: string): Promise<string>;
+  addQuickKey(
+    name: string,
+    key?: Record<"secretKey" | "publicKey" | "address", Uint8Array>,
+  ): Promise<string>;
   remove(): void;
 }
 
@@ -94,11 +97,9 @@ export function aWallet(): Wallet {
       );
       return bech32FromAddress(address, "pyr");
     },
-    async addQuickKey(name) {
-      const { secretKey, publicKey, address } = await accountFromPhrase(
-        { words: createPhrase(12), index: 0 },
-        await loadCrypto(),
-      );
+    async addQuickKey(name, key) {
+      const { secretKey, publicKey, address } =
+        key ?? (await accountFromPhrase({ words: createPhrase(12), index: 0 }, await loadCrypto()));
       const { encryptKeystoreJson } = await import("ethers");
       const [hex, privateKey] = [address, secretKey].map((bytes) => `0x${hexFromBytes(bytes)}`);
       const account = { address: hex ?? "", privateKey: privateKey ?? "" };

@@ -28,6 +28,7 @@ import { createPrivateContractsModule } from "@pyralog/circuits/private-contract
 import { createProofKeysModule } from "@pyralog/circuits/proof-keys";
 import { createRollupModule } from "@pyralog/circuits/rollup";
 import { createShieldedModule, poolKeeperOf } from "@pyralog/circuits/shielded";
+import { createTotalsModule } from "@pyralog/circuits/total-commitments";
 import { createContractsModule } from "@pyralog/contracts";
 import { createBankModule } from "@pyralog/governance/bank";
 import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
@@ -119,6 +120,7 @@ const lines: readonly Line[] = [
   { name: "privatecontracts", version: 1, create: createPrivateContractsModule },
   { name: "authz", version: 1, create: ({ grants }) => createAuthzModule(grants) },
   { name: "feegrant", version: 1, create: ({ grants }) => createFeegrantModule(grants) },
+  { name: "totals", version: 1, create: createTotalsModule },
 ];
 
 /** The module versions that each named upgrade brings to chains that began earlier. */
@@ -188,6 +190,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["feegrant", 1],
       ["across", 3],
       ["shielded", 3],
+      ["totals", 1],
     ]),
   ],
 ]);

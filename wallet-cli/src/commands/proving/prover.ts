@@ -4,30 +4,61 @@ import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { withProgress } from "./progress.ts";
 
-export async function buildProver(context: Context): Promise<void> {
-  const { buildNativeProver, readProverSettings } = await import("@pyralog/circuits/prover");
+const toolchains = { groth16: "Go", totals: "Rust, for some minutes" } as const;
+
+function namesOf(name: string | undefined): readonly (keyof typeof toolchains)[] {
+  if (name === undefined) return ["groth16", "totals"];
+  if (name === "groth16" || name === "totals") return [name];
+  throw usage("the provers are groth16 and totals");
+}
+
+/** Without a name it builds each prover that it can, and fails only if it can build none. */
+export async function buildProver(context: Context, name: string | undefined): Promise<void> {
+  const { buildNativeProver, ProverError, readProverSettings } =
+    await import("@pyralog/circuits/prover");
+  const { buildTotalsProver } = await import("@pyralog/circuits/totals-prover");
   const settings = readProverSettings();
-  const path = await withProgress(context, (see) => {
-    see({ stage: "Building the native prover with Go", done: 0 });
-    return buildNativeProver(settings);
-  });
-  const isUsed = ["auto", "native"].includes(settings.prover);
-  const use = isUsed
+  const builders = { groth16: buildNativeProver, totals: buildTotalsProver };
+  const built = new Map<string, string>();
+  const failures = new Map<string, Error>();
+  for (const each of namesOf(name)) {
+    try {
+      const path = await withProgress(context, (see) => {
+        see({ stage: `Building the native ${each} prover with ${toolchains[each]}`, done: 0 });
+        return builders[each](settings);
+      });
+      built.set(each, path);
+    } catch (error) {
+      if (!(error instanceof ProverError) || name !== undefined) throw error;
+      failures.set(each, error);
+      context.output.say(`warning: no ${each} prover was built. ${error.message}`);
+    }
+  }
+  for (const error of failures.values()) if (built.size === 0) throw error;
+  const use = ["auto", "native"].includes(settings.prover)
     ? "Wallets and sequencers of this user now use it; PYRALOG_PROVER=wasm turns it off."
     : `It is not used while PYRALOG_PROVER is ${settings.prover}.`;
-  context.output.answer({ json: { path }, text: `Built ${path}\n${use}` });
+  context.output.answer({
+    json: { path: built.get("groth16") ?? null, totalsPath: built.get("totals") ?? null },
+    text: [...Array.from(built.values(), (path) => `Built ${path}`), use].join("\n"),
+  });
 }
 
 export async function showProver({ output }: Context): Promise<void> {
   const { findNativeProver, readProverSettings } = await import("@pyralog/circuits/prover");
+  const { findTotalsProver } = await import("@pyralog/circuits/totals-prover");
   const settings = readProverSettings();
-  const path = findNativeProver(settings);
+  const [path, totalsPath] = [findNativeProver(settings), findTotalsProver(settings)];
   const [threads, keys] = [settings.threads, join(settings.cache, "proving-keys")];
   const hint = settings.prover === "auto" ? " (`pyralog prover build` makes a faster one)" : "";
-  const prover = path === undefined ? `WebAssembly${hint}` : `native, ${path}`;
+  const textOf = (found: string | undefined): string =>
+    found === undefined ? `WebAssembly${hint}` : `native, ${found}`;
+  const paths = { path: path ?? null, totalsPath: totalsPath ?? null };
   output.answer({
-    json: { prover: path === undefined ? "wasm" : "native", path: path ?? null, threads, keys },
-    text: `prover   ${prover}\nthreads  ${threads}\nkeys     ${keys}`,
+    json: { prover: path === undefined ? "wasm" : "native", ...paths, threads, keys },
+    text:
+      `prover   ${textOf(path)}\ntotals   ${textOf(totalsPath)}\n` +
+      `threads  ${threads}\nkeys     ${keys}`,
   });
 }
 

@@ -20,6 +20,7 @@ const provable: readonly string[] = [
   "cluster show",
   "rollup verify-transition",
   "proof finality",
+  "proof verify",
 ];
 
 /** @throws CommandError `USAGE`, VerifyError */

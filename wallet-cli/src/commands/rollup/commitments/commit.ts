@@ -22,7 +22,7 @@ export async function commitRecords(
 }
 
 /** A development key needs no password file, so with `--user` that file is the user's alone. */
-function contextForKey(context: Context): Context {
+export function contextForKey(context: Context): Context {
   const { options, output, prompter, rpc, keystore, home } = context;
   if (!keystore.show(context.fromName()).dev || loadDevPassword(home) === undefined) return context;
   const { passwordFile: _, ...others } = options;
