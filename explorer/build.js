@@ -14,6 +14,7 @@ const inputs = [
   "explorer/build.js",
   "explorer/page/**/*.*",
   "{chain,circuits,contracts,explorer,governance,sdk}/src/**/*.ts",
+  "circuits/totals/totals.sha256",
 ];
 const buildsKept = 4;
 /** Reached through the modules' index files, but never used by the page. */

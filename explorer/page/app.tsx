@@ -64,6 +64,15 @@ const pages = new Map<string, Page>([
       load: () => import("./views/bounties.tsx"),
     },
   ],
+  [
+    "totals",
+    {
+      name: "Totals",
+      section: "Services",
+      needs: "chain",
+      load: () => import("./views/totals.tsx"),
+    },
+  ],
   ["data", { name: "Keys", section: "Data", needs: "node", load: () => import("./data/view.tsx") }],
   ["sql", { name: "SQL", section: "Data", needs: "node", load: () => import("./data/sql.tsx") }],
   [

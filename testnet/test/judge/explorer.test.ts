@@ -11,6 +11,7 @@ import { startProxy, withValue, type Proxy } from "./explorer/a-proxy.ts";
 import { chromiumPath, launchBrowser, Visitor } from "./explorer/a-visitor.ts";
 import { forgeries, withCertificate } from "./explorer/forgeries.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
+import { recordedCommitments, verifiesTotal } from "./explorer/totals.ts";
 import { connects, delegates, putKeys, signs, votes } from "./explorer/steps.ts";
 
 const programs = findEtcd();
@@ -56,6 +57,7 @@ describe("the explorer in a browser", function () {
       app_state: {
         gov: { params: { voting_period: "3600s" } },
         checkpoints: { params: { interval: "10" } },
+        totals: { commitments: recordedCommitments() },
       },
     });
     const args = [`--genesis=${genesis}`];
@@ -146,6 +148,8 @@ function reading(): void {
 }
 
 function signing(): void {
+  it("verifies a total, with a module that it loads only then", () => verifiesTotal(visitor));
+
   it("shows what a proposal would change", async () => {
     const staking = {
       unbonding_time: "60s",

@@ -20,6 +20,7 @@ const types = new Map([
   [".css", "text/css; charset=utf-8"],
   [".svg", "image/svg+xml"],
   [".wasm", "application/wasm"],
+  [".bin", "application/octet-stream"],
 ]);
 /** A failed build is not tried again at once. */
 const retryMs = 10_000;
