@@ -77,7 +77,7 @@ function count(store: Store, by: bigint): void {
   writeAccounting(store, { ...accounting, reservations: accounting.reservations + by });
 }
 
-/** Describes how the reservations differ from those that the transactions `ids` need, if they do. */
+/** Describes how the reservations differ from those that the transactions `ids` need. */
 export function faultOfReservations(store: Store, ids: readonly bigint[]): string | undefined {
   const lacking = new Set(ids);
   for (const [key, value] of store.scan({ prefix: reservationsPrefix })) {

@@ -36,7 +36,7 @@ function aShop(options = {}) {
   const signed = (message = purchase(), from = alice) => pool.deposited(anyOf(message), from);
   const check = (tx) => (pool.prove(tx), pool.chain.check(tx, "trial"));
   const transfer = () => once(buyer.transfer({ sender: nobody, fee }));
-  const vote = (isYes) => {
+  const vote = (isYes: boolean) => {
     across.answers("op0", { isYes, reason: isYes ? "" : "price" });
     pool.sync();
   };

@@ -74,7 +74,8 @@ export function planFor(
   }
   const both = (amount: bigint): string =>
     bothFromAmount({ denom: payment.denom, amount }, chain.denominations);
-  const feeWords = held >= needed && ownFee === 0n ? " and the fees for merging its notes" : "";
+  const mergeWords = held >= needed ? " and the fees for merging its notes" : "";
+  const feeWords = payment.isAcross === true ? mergeWords : ` and the fee of ${both(fee)}`;
   const remedy =
     ids.length === 0
       ? "send less, or pay something in with `pyralog shield deposit AMOUNT`"
@@ -83,7 +84,7 @@ export function planFor(
     code: "FUNDS_INSUFFICIENT",
     message:
       `${name} holds ${both(held)} in the shielded pool, which does not pay ` +
-      `${both(payment.amount)}${ownFee === 0n ? feeWords : ` and the fee of ${both(fee)}`}; ${remedy}`,
+      `${both(payment.amount)}${feeWords}; ${remedy}`,
     facts: { denom: payment.denom, held, needed },
   });
 }

@@ -44,17 +44,7 @@ describe("a record with a price", function () {
     assert.deepEqual([grant.price.amount, grant.price.payTo], [String(price), address]);
     told(["shield", "deposit", "5pyr", "--from", "carol"]);
     const [funds, earned] = [notesOf("carol"), notesOf("op0")];
-    const buy = [
-      "data",
-      "across",
-      "--from",
-      "carol",
-      "--at",
-      "c0",
-      "get /for-sale/1",
-      "--within",
-      "900",
-    ];
+    const buy = ["data", "across", "--from", "carol", "--at", "c0", "get /for-sale/1"];
 
     const unpaid = told(buy, 1);
     assert.deepEqual(

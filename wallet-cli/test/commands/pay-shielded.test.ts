@@ -26,7 +26,7 @@ describe("a shielded payment across clusters", () => {
   const [buyer, seller] = [anAccount("buyer"), anAccount("seller")];
   let wallet, chain, shop, client;
   /** How the clusters vote when the wallet asks for the outcome; undefined for not at all. */
-  let isYes;
+  let isYes: boolean | undefined;
   let [id, proved, disclosedTo] = [0n, 0, []];
 
   before(async () => {
@@ -41,7 +41,12 @@ describe("a shielded payment across clusters", () => {
     const accounts = [alice.address, agent.address, me, buyer.address];
     chain = new WholeChain(accounts, { membership: { clusters } });
     chain.isValid = (proof) => proofs.holds(proof);
-    wallet.prover = { prove: (split) => (proved++, Promise.resolve(proofs.prove(split))) };
+    wallet.prover = {
+      prove(split) {
+        proved++;
+        return Promise.resolve(proofs.prove(split));
+      },
+    };
     wallet.rpc = {
       url: "http://whole",
       async call(method, params = {}) {

@@ -31,9 +31,10 @@ export async function grantKeys(
   if (isDryRun(context, `grant ${json.account} ${json.access} access to ${keysText(prefix)}`))
     return;
   await onNode(context, { place: asked, work });
+  const cost = json.price ? `, for ${priceText(json.price)}` : "";
   context.output.answer({
     json,
-    text: `${json.account} may ${json.access} ${keysText(prefix)} of this cluster${json.price ? `, for ${priceText(json.price)}` : ""}`,
+    text: `${json.account} may ${json.access} ${keysText(prefix)} of this cluster${cost}`,
   });
 }
 

@@ -30,7 +30,8 @@ export async function showShieldedBalance(
   });
   const notes = spendable.length;
   const json = { balances: [coinOf(free)], notes, height: Number(synced.scan.height) };
-  const text = `${coinOf(free).display} (${free}${denom}) in ${notes} ${notes === 1 ? "note" : "notes"}`;
+  const count = `${notes} ${notes === 1 ? "note" : "notes"}`;
+  const text = `${coinOf(free).display} (${free}${denom}) in ${count}`;
   if (ids.length === 0) return context.output.answer({ json, text });
   const until = `until cross-cluster transaction ${ids.join(", ")} ends`;
   context.output.answer({

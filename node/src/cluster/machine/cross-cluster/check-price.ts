@@ -1,4 +1,4 @@
-/** Whether a part pays for the keys of priced grants. It needs no value, so shards agree with it. */
+/** Whether a part pays for the keys of priced grants. It needs no values from shards. */
 import { equalBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { isSingle, keyRange, writtenRanges, type KeyRange } from "#cluster/mvcc";
@@ -69,7 +69,7 @@ function chargesFor(ranges: readonly KeyRange[], offers: readonly Offer[]): read
   });
 }
 
-/** A key counts once, at its highest price. A range has no price, since its keys are not counted. */
+/** A key counts once, at its highest price. A range is not sold: its keys are not counted. */
 function isPaid(charges: readonly Charge[], payment: etcd.PartPayment): boolean {
   const owed = new Map<string, bigint>();
   for (const { range, price } of charges) {

@@ -30,7 +30,7 @@ describe("a grant with a price", () => {
     ["each key", [putInside("a/1=x"), rangeInside("a/2"), rangeInside("c/1")], 17],
     ["a key that is read and written, once", [rangeInside("a/1"), putInside("a/1=x")], 5],
     ["a key by its longest prefix", [putInside("a/gold/1=x"), putInside("a/sample/1=x")], 50],
-  ]) {
+  ] as const) {
     it(`charges for ${what}`, () => {
       const payments = [{}, paying(price - 1), paying(price, { payee: stranger }), paying(price)];
       const votes = payments.map((payment) => voteOn({ success, ...payment }));

@@ -1,6 +1,6 @@
 /**
- * Buys keys with shielded payments. Some payments are false, and some spend notes that are reserved,
- * or that a plain transfer spends in the same block.
+ * Buys keys with shielded payments. Some payments are false, and some spend notes that are
+ * reserved, or that a plain transfer spends in the same block.
  */
 import { bigEndian, createPrng, defined, emptyBytes, type Prng } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";

@@ -12,9 +12,10 @@ export function describeAcrossOptions(options: AcrossSeedOptions): string {
 export function describeAcrossFailure(result: AcrossSeedResult): string {
   const { options, violation, simulatedMs } = result;
   const what = violation instanceof Violation ? violation.message : (violation?.stack ?? "");
+  const mode = options.isShielded ? "--across --shields" : "--across";
   return [
     describeAcrossOptions(options),
     `broken after ${(simulatedMs / 1000).toFixed(1)} simulated seconds: ${what}`,
-    `replay with: npm run sim -- --across${options.isShielded ? " --shields" : ""} --seed ${options.seed}`,
+    `replay with: npm run sim -- ${mode} --seed ${options.seed}`,
   ].join("\n");
 }

@@ -1,7 +1,7 @@
 /**
  * One seed of clusters that sell keys for shielded payments, on the chain's real application. After
- * the faults, clusters are restored from old backups while purchases go on. Throughout, the chain is
- * exported and restarted from its genesis.
+ * the faults, clusters are restored from old backups while purchases go on. Throughout, the chain
+ * is exported and restarted from its genesis.
  */
 import { bytesFromText, createPrng, defined, type Prng } from "@pyralog/chain/base";
 import { sha256 } from "@pyralog/chain/crypto";
