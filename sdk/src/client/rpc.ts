@@ -61,9 +61,10 @@ async function post(
     readonly bitsMax: number | undefined;
   },
 ): Promise<unknown> {
-  const { body, bitsMax } = request;
+  // A browser's fetch refuses to be called as a method.
+  const { body, bitsMax, ask } = request;
   const send = (stamp: Readonly<Record<string, string>>): Promise<Response> =>
-    request.ask(url, {
+    ask(url, {
       method: "POST",
       headers: { "content-type": "application/json", ...stamp },
       body,
@@ -86,11 +87,15 @@ function wasClosed(error: unknown): boolean {
 }
 
 function unreachable(url: string, cause?: unknown): ClientError {
+  // A page cannot tell a refusal by CORS from a node that is down.
+  const remedy =
+    "document" in globalThis
+      ? "check that it runs, and that its rpc.cors_allowed_origins allows this page"
+      : "start a local network with `npx pyralog-testnet start`, or name another node with " +
+        "--node URL";
   return new ClientError({
     code: "NODE_UNREACHABLE",
-    message:
-      `no node answers at ${url}; start a local network with \`npx pyralog-testnet start\`, ` +
-      "or name another node with --node URL",
+    message: `no node answers at ${url}; ${remedy}`,
     facts: { url },
     cause,
   });

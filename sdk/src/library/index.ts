@@ -1,3 +1,4 @@
 /** For the explorer, which has an `Rpc` of its own. Programs import the files beside this one. */
-export { openShielded } from "./shielded.ts";
-export type { ShieldedAccount } from "./types.ts";
+export { createClient } from "./create-client.ts";
+export { accountFromPhrase, accountFromSecretKey, createPhrase } from "./keys.ts";
+export type { Client, RollupAccount, ShieldedAccount } from "./types.ts";
