@@ -80,6 +80,24 @@ describe("a wallet extension", () => {
     await assert.rejects(accountFromEthereum(undefined), missing);
   });
 
+  it("tells a user's refusal from a failure after which the payment may be made", async () => {
+    const answers = { eth_requestAccounts: [`0x${"ab".repeat(20)}`], eth_estimateGas: "0x5208" };
+    let failure;
+    const from = await accountFromEthereum({
+      request: async ({ method }) =>
+        method === "eth_sendTransaction" ? Promise.reject(failure) : (answers[method] ?? "0x1"),
+    });
+    const other = await accountFromSecretKey("08".repeat(32));
+    const client = await createClient(new WholeChain([from.address, other.address], { evm: {} }));
+    for (const [code, told] of [
+      [4001, "SIGNER_REFUSED"],
+      [-32_603, "ANSWER_LOST"],
+    ]) {
+      failure = { code, message: "no" };
+      await assert.rejects(client.pay({ from, to: other.address, amount }), { code: told });
+    }
+  });
+
   it("SIGNER_UNSUPPORTED: Ethereum has no memo, and no Cosmos message", async () => {
     const from = await accountFromEthereum({ request: async () => [`0x${"ab".repeat(20)}`] });
     const other = await accountFromSecretKey("08".repeat(32));
