@@ -34,13 +34,25 @@ export interface StepOptions {
   readonly progress?: ((progress: ProvingProgress) => void) | undefined;
 }
 
+type Work = StepOptions & { readonly steps: readonly Step[] };
+type Proved = Claim & { readonly proof: Uint8Array };
 type Unproved = Extract<Step, { readonly children: unknown }>;
 
 /** Returns the claims with their proofs, which have been verified. @throws TotalsError */
-export async function proveSteps(
+export async function proveSteps(totals: Totals, work: Work): Promise<readonly Proved[]> {
+  try {
+    return await proveAll(totals, work);
+  } catch (error) {
+    if (!(error instanceof Error && "syscall" in error)) throw error;
+    const reason = `proofs cannot be kept in ${work.folder} (${error.message})`;
+    throw new TotalsError("PROOF_FAILED", `${reason}; fix that, and repeat the command to resume`);
+  }
+}
+
+async function proveAll(
   totals: Totals,
-  { steps, folder, progress }: StepOptions & { readonly steps: readonly Step[] },
-): Promise<readonly (Claim & { readonly proof: Uint8Array })[]> {
+  { steps, folder, progress }: Work,
+): Promise<readonly Proved[]> {
   const proofOf = (step: Step): Uint8Array =>
     "proof" in step ? step.proof : readFileSync(savedPath(folder, step));
   const isSaved = (step: Step): boolean =>

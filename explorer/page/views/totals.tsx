@@ -71,14 +71,18 @@ function Result({ total }: { total: VerifiedTotal }): VNode {
   });
   return (
     <>
-      <Card title="The proof is valid">
-        <Facts of={{ Records: count(total.count), Field: total.field, Sum: total.sum }} />
-        <p class="muted small note">
-          It shows what these accounts committed to, not that their records are true or complete.
-        </p>
-      </Card>
+      {verdict?.kind !== "failed" && (
+        <Card title="The proof is valid">
+          <Facts of={{ Records: count(total.count), Field: total.field, Sum: total.sum }} />
+          <p class="muted small note">
+            It shows what these accounts committed to, not that their records are true or complete.
+          </p>
+        </Card>
+      )}
       <Card title="Commitments on the chain" aside={<VerdictBadge verdict={verdict} />}>
-        <Table rows={total.commitments} columns={columns} keyOf={(it) => it.owner} empty="None" />
+        <div class="stacked">
+          <Table rows={total.commitments} columns={columns} keyOf={(it) => it.owner} empty="None" />
+        </div>
         <VerdictNote verdict={verdict} />
       </Card>
     </>

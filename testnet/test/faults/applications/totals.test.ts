@@ -89,6 +89,9 @@ function proofs(): void {
     assert.equal((await done(verify(inHome("total.proof"), "carol"))).count, 4101);
     fs.truncateSync(saved, 1000);
     await fails(total({ snapshot }), [2, /prover build totals/]);
+    fs.rmSync(join(snapshot, "proofs"), { recursive: true });
+    fs.writeFileSync(join(snapshot, "proofs"), "");
+    await fails(total({ snapshot }), [7, /proofs cannot be kept/]);
   });
 
   it("write one machine's part, and refuse a damaged snapshot", async () => {
