@@ -19,3 +19,7 @@ export { enrolShard, shardMethods } from "./shard-methods.ts";
 export { ownersOf } from "./shard-owners.ts";
 export { ShardRouter } from "./shard-router.ts";
 export { awaitIndex, columnsFromText, findPages, isMisfit, tableMethods } from "./table-methods.ts";
+export { type FileRecord, type Pair, recordFromPair } from "./file-record.ts";
+export { fetchBorders, isAcrossPartitions } from "./partitions.ts";
+export { roundsOf } from "./batches.ts";
+export { RecordWriter, type Batch } from "./record-writer.ts";

@@ -10,8 +10,8 @@ import {
   transact,
 } from "#tx";
 import { contextOf, partyOf, type CallContext, type Prover } from "#context";
-import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import { assertAmount, pyr } from "#text";
+import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import type { Client, Payment, Receipt } from "./types.ts";
 
 /** @param prover replaces the real one, which is loaded with the first proof */
@@ -38,6 +38,11 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
     historyCsv: async (address) => (await import("#history")).fetchHistoryCsv(rpc, address),
     staking: async () => (await import("#staking")).openStaking(rpc),
     governance: async () => (await import("#governance")).openGovernance(rpc),
+    bounties: async () => (await import("./bounties.ts")).openBounties(rpc),
+    privateContracts: async () =>
+      (await import("./private-contracts.ts")).openPrivateContracts(rpc),
+    storage: async () => (await import("./storage.ts")).openStorage(rpc),
+    finality: async (options) => (await import("#finality")).fetchFinality(rpc, options),
     wait: async (hash) => receiptOf(await findByHash(contextOf(rpc), hash)),
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc), request),

@@ -1,4 +1,5 @@
 import type { Id, Sending } from "#actions";
+import type { FinalityOptions, FinalityProof } from "#finality";
 import type { Governance } from "#governance";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
@@ -6,8 +7,10 @@ import type { ShieldedHistory, ShieldedNote, ShieldedPayment } from "#shield";
 import type { PublishedTotal, VerifiedTotal, VerifyTotalOptions } from "#totals";
 import type { Account, Receipt } from "#tx";
 import type { Grants } from "#grants";
+import type { Bounties, PrivateContracts } from "./circuit-types.ts";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
 import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
+import type { Storage } from "./storage-types.ts";
 
 export type { Receipt };
 export type { Id, Sending };
@@ -26,6 +29,9 @@ export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#st
 export type { Allowance, AllowanceTerms, Grant, Grants, GrantTerms } from "#grants";
 export type { ShieldedHistory, ShieldedNote, ShieldedPayment };
 export type { PublishedTotal, VerifiedTotal, VerifyTotalOptions };
+export type * from "./circuit-types.ts";
+export type { FinalityOptions, FinalityProof };
+export type * from "./storage-types.ts";
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
@@ -91,6 +97,11 @@ export interface Client {
   historyCsv(address: string): Promise<string>;
   staking(): Promise<Staking>;
   governance(): Promise<Governance>;
+  storage(): Promise<Storage>;
+  /** Fetches and verifies a certificate that more than 2/3 of stake signed a header. */
+  finality(options?: FinalityOptions): Promise<FinalityProof>;
+  bounties(): Promise<Bounties>;
+  privateContracts(): Promise<PrivateContracts>;
   /** Waits until a block holds the transaction, for a minute at most. */
   wait(hash: string): Promise<Receipt>;
   /** Builds a cross-cluster message, encrypted to its clusters, for CosmJS to sign. */

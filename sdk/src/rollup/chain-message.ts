@@ -1,10 +1,10 @@
 /** Sends a rollup message in separate steps, so that one confirmation can cover several. */
-import type { Any, Message } from "@pyralog/chain/codec";
+import type { Any } from "@pyralog/chain/codec";
+import { coinOf } from "#actions";
 import { ClientError, waitForSigned, waitForTx, type FoundTx } from "#client";
-import { loadCrypto } from "#keys";
 import { CommandError, type CallContext } from "#context";
+import { loadCrypto } from "#keys";
 import { draftTx, notFinal, previewOf, sendSigned, type DraftedTx } from "#tx";
-import { coinOf } from "./coins.ts";
 import type { RollupPerson } from "./person.ts";
 
 export interface DraftedMessage {
@@ -16,10 +16,6 @@ export interface DraftedMessage {
 }
 
 const blockTimeoutMs = 60_000;
-
-export function anyOf<Value>(wire: Message<Value>, value: Value): Any {
-  return { typeUrl: `/${wire.name}`, value: wire.encode(value) };
-}
 
 export function ownerOf(context: CallContext, { key, chain }: RollupPerson): string {
   return context.spelled(key.address, chain.prefix).address;

@@ -1,11 +1,8 @@
 /** A rollup holds only the chain's native coin. */
-import type { Chain, Coin } from "#client";
+import { coinOf } from "#actions";
+import type { Chain } from "#client";
 import { usage } from "#context";
 import { amountFromText, bothFromAmount } from "#text";
-
-export function coinOf(amount: bigint, { denominations }: Chain): Coin {
-  return { denom: denominations[0]?.base ?? "apyr", amount };
-}
 
 export function textOf(amount: bigint, chain: Chain): string {
   return bothFromAmount(coinOf(amount, chain), chain.denominations);

@@ -1,16 +1,10 @@
 /** A deposit goes into the chain's queue, and from there into a batch. */
 import { bytesFromField } from "@pyralog/circuits/notes";
 import { depositWire } from "@pyralog/circuits/rollup-wires";
+import { anyOf } from "#actions";
 import { ClientError, type FoundTx } from "#client";
 import { CommandError, type CallContext } from "#context";
-import {
-  agree,
-  anyOf,
-  draftMessage,
-  ownerOf,
-  sendMessage,
-  type DraftedMessage,
-} from "./chain-message.ts";
+import { agree, draftMessage, ownerOf, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { textOf } from "./coins.ts";
 import { draftFromBalance } from "./from-balance.ts";
 import { signingKeysOf, type RollupPerson } from "./person.ts";

@@ -9,15 +9,9 @@ import {
   forceExitWire,
   freezeWire,
 } from "@pyralog/circuits/rollup-wires";
+import { anyOf } from "#actions";
 import type { CallContext } from "#context";
-import {
-  agree,
-  anyOf,
-  draftMessage,
-  ownerOf,
-  sendMessage,
-  type DraftedMessage,
-} from "./chain-message.ts";
+import { agree, draftMessage, ownerOf, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { textOf } from "./coins.ts";
 import { exitStepOf, type ExitStep } from "./exit-step.ts";
 import { claimOf, draftFromBalance } from "./from-balance.ts";

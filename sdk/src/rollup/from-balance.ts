@@ -8,10 +8,11 @@ import {
   payFromBalanceWire,
   type claimExitWire,
 } from "@pyralog/circuits/rollup-wires";
+import { anyOf } from "#actions";
 import { ClientError, simulateTx } from "#client";
 import { CommandError, refuseSecrets, type CallContext } from "#context";
 import { feeOf, gasFromText, previewOf, priceOf, withReserve, refuseGranters } from "#tx";
-import { anyOf, ownerOf, type DraftedMessage } from "./chain-message.ts";
+import { ownerOf, type DraftedMessage } from "./chain-message.ts";
 import { FollowedRollup } from "./followed-rollup.ts";
 import type { RollupPerson } from "./person.ts";
 

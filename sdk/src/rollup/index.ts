@@ -1,5 +1,5 @@
 /** The steps of the rollup's operations. Slow to load: import it on demand. */
-export { amountIn, coinOf, textOf } from "./coins.ts";
+export { amountIn, textOf } from "./coins.ts";
 export { deposit } from "./deposit.ts";
 export { exitAll } from "./exit.ts";
 export { chosenId, FollowedRollup, queryOf } from "./followed-rollup.ts";

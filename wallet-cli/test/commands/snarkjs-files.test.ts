@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "mocha";
-import { checkedKey } from "../../src/commands/circuits/snarkjs-files.ts";
+import { checkedKey } from "@pyralog/sdk/circuits";
 
 describe("the wallet's check of a verification key", () => {
   it("refuses a point at infinity", () => {

@@ -5,26 +5,22 @@
  */
 import * as fs from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { ChainError, equalBytes, textFromBytes } from "@pyralog/chain/base";
+import { ChainError, equalBytes } from "@pyralog/chain/base";
 import type { RegisteredCircuit } from "@pyralog/circuits/compute-wires";
 import * as prover from "@pyralog/circuits/prover";
 import { keyIdOf } from "@pyralog/circuits/verification-key";
+import {
+  assertRegistered,
+  folderNames,
+  openFolder,
+  registeredKey,
+  type LocalCircuit,
+} from "@pyralog/sdk/circuit-files";
+import { canonicalKey } from "@pyralog/sdk/circuits";
+import { sayingStages, usage } from "@pyralog/sdk/context";
 import { plain } from "@pyralog/sdk/text";
-import { CommandError, sayingStages, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { parseJson } from "@pyralog/sdk/files";
-import { inOrder, readJson, type Values } from "./signals.ts";
-import { canonicalKey, writing, type Proof } from "./snarkjs-files.ts";
-
-export interface LocalCircuit {
-  readonly circuit: prover.CustomCircuit;
-  readonly signals: prover.CircuitSignals;
-  readonly provingKey: string;
-  /** The verification key, parsed but not checked. */
-  readonly keyJson: unknown;
-}
-
-const names = { sources: "circuit", proving: "proving-key.zkey", key: "verification-key.json" };
+import { writing } from "./snarkjs-files.ts";
 
 export function isFolder(path: string): boolean {
   return fs.existsSync(path) && fs.statSync(path).isDirectory();
@@ -46,22 +42,6 @@ export async function setUp(context: Context, file: string): Promise<LocalCircui
   return { circuit, signals, provingKey: path, keyJson: JSON.parse(verificationKeyJson) };
 }
 
-export function keyFileIn(folder: string): string {
-  const missing = Object.values(names).find((name) => !fs.existsSync(join(folder, name)));
-  if (missing === undefined) return join(folder, names.key);
-  throw usage(
-    `${folder} is not a circuit's folder: it has no ${missing}. ` +
-      "Make one with `pyralog proof setup FILE.circom --output FOLDER`, or finalize its ceremony",
-  );
-}
-
-export async function openFolder(context: Context, folder: string): Promise<LocalCircuit> {
-  const keyJson = readJson(keyFileIn(folder));
-  const circuit = prover.readCustomCircuit(join(folder, names.sources, "main.circom"));
-  const signals = await prover.describeCircuit(circuit, { progress: sayingStages(context) });
-  return { circuit, signals, provingKey: resolve(folder, names.proving), keyJson };
-}
-
 /** Checks that the proving key matches the verification key. @throws CommandError */
 export async function checkKeyPair({ provingKey: path, keyJson }: LocalCircuit): Promise<void> {
   const own = await prover.withVerificationKey({ path, hash: "" }).catch((error: unknown) => {
@@ -69,7 +49,7 @@ export async function checkKeyPair({ provingKey: path, keyJson }: LocalCircuit):
     throw usage(`${path} is not a proving key: ${error.message}`);
   });
   if (equalBytes(canonicalKey(JSON.parse(own.verificationKeyJson)), canonicalKey(keyJson))) return;
-  throw usage(`${names.key} is not the verification key of ${path}; get the folder again`);
+  throw usage(`${folderNames.key} is not the verification key of ${path}; get the folder again`);
 }
 
 /** The folder appears whole or not at all, and never replaces one that has files. */
@@ -79,10 +59,10 @@ export function saveFolder(local: LocalCircuit, folder: string): void {
     fs.mkdirSync(dirname(path), { recursive: true });
     const draft = fs.mkdtempSync(`${path}.part-`);
     try {
-      prover.writeCustomCircuit(local.circuit, join(draft, names.sources));
-      fs.copyFileSync(local.provingKey, join(draft, names.proving));
+      prover.writeCustomCircuit(local.circuit, join(draft, folderNames.sources));
+      fs.copyFileSync(local.provingKey, join(draft, folderNames.proving));
       const key = `${JSON.stringify(local.keyJson, null, 1)}\n`;
-      fs.writeFileSync(join(draft, names.key), key, { flush: true });
+      fs.writeFileSync(join(draft, folderNames.key), key, { flush: true });
       fs.chmodSync(draft, 0o755);
       fs.renameSync(draft, path);
     } finally {
@@ -106,18 +86,11 @@ export async function findLocal(
     folder,
   }: { readonly registered: RegisteredCircuit; readonly folder?: string | undefined },
 ): Promise<LocalCircuit | undefined> {
-  const { id, circuit } = registered;
   const key = canonicalKey(registeredKey(registered));
   const path = folder ?? keptFolder(context, key);
   if (folder === undefined && !fs.existsSync(path)) return undefined;
   const local = await openFolder(context, path);
-  if (!equalBytes(canonicalKey(local.keyJson), key)) {
-    throw usage(`${path} has other keys than circuit ${id}; each setup makes new ones`);
-  }
-  const { outputs, publicInputs } = local.signals;
-  if ([outputs, publicInputs].join(";") !== [circuit.outputs, circuit.inputs].join(";")) {
-    throw usage(`the sources in ${path} name other public signals than circuit ${id}`);
-  }
+  assertRegistered(local, { registered, path });
   keep(context, local);
   return local;
 }
@@ -134,34 +107,6 @@ export async function requireLocal(
     `this home lacks the sources and proving key of circuit ${id}: ` +
       `get its folder from ${source}, and pass --circuit FOLDER`,
   );
-}
-
-export function registeredKey({ circuit }: RegisteredCircuit): unknown {
-  return parseJson(textFromBytes(circuit.verificationKey).replace(/^\uFEFF/, ""), "the key");
-}
-
-/** @throws CommandError `USAGE` for a wrong input, `PROOF_FAILED` */
-export async function proveWith(
-  context: Context,
-  { local, values }: { readonly local: LocalCircuit; readonly values: Values },
-): Promise<Proof> {
-  const { circuit, signals, provingKey } = local;
-  inOrder(values, [...signals.publicInputs, ...signals.privateInputs]);
-  try {
-    const key = { hash: await prover.hashOfFile(provingKey), locations: [provingKey] };
-    const order = { circuit, input: Object.fromEntries(values) };
-    const proved = await prover.proveCircuit(order, { key, progress: sayingStages(context) });
-    return { proof: proved.proof, signals: proved.publicInputs };
-  } catch (cause) {
-    if (!(cause instanceof Error)) throw cause;
-    const isFalse = cause instanceof prover.ProverError && cause.code === "PROOF_INVALID";
-    const reason = isFalse ? `${provingKey} is not the key of these sources` : cause.message;
-    throw new CommandError({
-      code: "PROOF_FAILED",
-      message: `there is no proof. ${reason}`,
-      cause,
-    });
-  }
 }
 
 function keptFolder({ home }: Context, key: Uint8Array): string {

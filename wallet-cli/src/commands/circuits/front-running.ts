@@ -4,9 +4,8 @@
  */
 import { proverSignal } from "@pyralog/circuits/compute-wires";
 import type { CircuitSignals } from "@pyralog/circuits/prover";
+import { sizesOf, type Proof, type Values } from "@pyralog/sdk/circuits";
 import type { Context } from "../context.ts";
-import { sizesOf, type Values } from "./signals.ts";
-import type { Proof } from "./snarkjs-files.ts";
 
 export function noteOutputs(
   { output }: Context,

@@ -2,14 +2,16 @@
 import { fromBigEndian } from "@pyralog/chain/base";
 import { proverSignal } from "@pyralog/circuits/compute-wires";
 import { createVerifier } from "@pyralog/circuits/verifier";
+import { keyFileIn, openFolder, proveWith, registeredKey } from "@pyralog/sdk/circuit-files";
+import { checkedKey, fetchCircuit, named } from "@pyralog/sdk/circuits";
 import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import * as folders from "./circuit-folder.ts";
 import { warnOfRevealed } from "./front-running.ts";
-import { fetchCircuit, isId } from "./queries.ts";
+import { namedText, readJson, readValues } from "./input-files.ts";
+import { isId } from "./queries.ts";
 import { withRecords } from "./records.ts";
-import { named, namedText, readJson, readValues } from "./signals.ts";
-import { checkedKey, readProof, writeProof, type ProofFiles } from "./snarkjs-files.ts";
+import { readProof, writeProof, type ProofFiles } from "./snarkjs-files.ts";
 
 export async function proveCircuit(
   context: Context,
@@ -25,16 +27,16 @@ export async function proveCircuit(
   const { circuit, folder } = asked;
   if (!isId(circuit) && folder !== undefined) throw usage("--circuit goes with a circuit's number");
   const given = new Map(readValues(asked.input));
-  const registered = isId(circuit) ? await fetchCircuit(context, BigInt(circuit)) : undefined;
+  const registered = isId(circuit) ? await fetchCircuit(context.rpc, BigInt(circuit)) : undefined;
   const local = await (registered === undefined
-    ? folders.openFolder(context, circuit)
+    ? openFolder(context, circuit)
     : folders.requireLocal(context, { registered, folder }));
   const { signals } = local;
   if (signals.publicInputs.includes(proverSignal) && !given.has(proverSignal)) {
     given.set(proverSignal, [fromBigEndian(context.keystore.show(context.fromName()).address)]);
   }
   const values = await withRecords(context, { signals, values: given });
-  const proof = await folders.proveWith(context, { local, values });
+  const proof = await proveWith(context, { local, values });
   warnOfRevealed(context, { signals, given, proof });
   const files = writeProof(proof, asked.output);
   const outputs = named(signals.outputs, proof.signals);
@@ -51,11 +53,11 @@ export async function verifyProof(
 ): Promise<void> {
   const { circuit } = asked;
   const { proof, signals: inputs } = readProof(asked);
-  const registered = isId(circuit) ? await fetchCircuit(context, BigInt(circuit)) : undefined;
+  const registered = isId(circuit) ? await fetchCircuit(context.rpc, BigInt(circuit)) : undefined;
   const json =
     registered === undefined
-      ? readJson(folders.isFolder(circuit) ? folders.keyFileIn(circuit) : circuit)
-      : folders.registeredKey(registered);
+      ? readJson(folders.isFolder(circuit) ? keyFileIn(circuit) : circuit)
+      : registeredKey(registered);
   const key = checkedKey(json, circuit);
   const verifier = await createVerifier(new Map([[circuit, key]]));
   const fault = await verifier.faultOf({ key: circuit, inputs, proof });

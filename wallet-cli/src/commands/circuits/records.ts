@@ -1,12 +1,12 @@
 /** The private inputs of `committed-records.circom`, from a data commitment that the home keeps. */
-import { bytesFromField } from "@pyralog/circuits/notes";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { pairHash, saltOf, wordOf } from "@pyralog/circuits/commitments";
+import { bytesFromField } from "@pyralog/circuits/notes";
 import type { CircuitSignals } from "@pyralog/circuits/prover";
+import { sizesOf, withFixed, type Values } from "@pyralog/sdk/circuits";
+import { listSnapshots, readPath, RecordFile, type Snapshot } from "@pyralog/sdk/commitments";
 import { usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
-import { listSnapshots, readPath, RecordFile, type Snapshot } from "@pyralog/sdk/commitments";
-import { sizesOf, withFixed, type Values } from "./signals.ts";
 
 export function readsRecords({ privateInputs }: CircuitSignals, given: Values): boolean {
   return sizesOf(privateInputs).has("recordValues") && !given.has("recordValues");

@@ -1,20 +1,26 @@
 import { existsSync, readdirSync } from "node:fs";
 import { basename, resolve } from "node:path";
-import { proverSignal, queryWires, registerWire } from "@pyralog/circuits/compute-wires";
+import { proverSignal } from "@pyralog/circuits/compute-wires";
 import { fieldCountOf } from "@pyralog/circuits/private-wires";
 import { keyIdOf } from "@pyralog/circuits/verification-key";
-import { allPages } from "@pyralog/sdk/client";
-import { tableFromRows } from "#render";
+import { attributeIn, coinOf } from "@pyralog/sdk/actions";
+import { openFolder } from "@pyralog/sdk/circuit-files";
+import {
+  canonicalKey,
+  checkedKey,
+  fetchCircuits,
+  fetchRegisterFee,
+  registerAction,
+} from "@pyralog/sdk/circuits";
 import { usage } from "@pyralog/sdk/context";
-import type { Context } from "../context.ts";
-import { coinOf } from "@pyralog/sdk/rollup";
-import { act, actorOf } from "../tx/act.ts";
 import { assertHolds } from "@pyralog/sdk/tx";
-import { checkKeyPair, isFolder, keep, openFolder, saveFolder, setUp } from "./circuit-folder.ts";
+import { tableFromRows } from "#render";
+import type { Context } from "../context.ts";
+import { act, actorOf } from "../tx/act.ts";
+import { checkKeyPair, isFolder, keep, saveFolder, setUp } from "./circuit-folder.ts";
 import { noteOutputs } from "./front-running.ts";
-import { answerTx, ask, idIn } from "./queries.ts";
-import { readJson } from "./signals.ts";
-import { canonicalKey, checkedKey } from "./snarkjs-files.ts";
+import { readJson } from "./input-files.ts";
+import { answerTx } from "./queries.ts";
 
 type Registration = Readonly<Record<"name" | "url" | "outputs" | "inputs", string | undefined>> & {
   /** A `.circom` file, a circuit's folder, or a verification key. */
@@ -50,8 +56,8 @@ export async function setUpCircuit(
 export async function registerCircuit(context: Context, asked: Registration): Promise<void> {
   const actor = await actorOf(context);
   const { chain } = actor;
-  const { registerFee } = (await ask(context, { method: queryWires.Params, request: {} })).params;
-  const spent = [coinOf(BigInt(registerFee), chain)];
+  const fee = await fetchRegisterFee(context.rpc);
+  const spent = [coinOf(fee, chain)];
   await assertHolds(context, { from: context.keystore.show(actor.name), chain, spent });
   const { keyJson, folder, ...layout } = await readSource(context, asked);
   if (!layout.inputs.includes(proverSignal) && fieldCountOf(layout) === undefined) {
@@ -63,11 +69,10 @@ export async function registerCircuit(context: Context, asked: Registration): Pr
   noteOutputs(context, layout);
   const { name = nameFrom(asked.source), url = "" } = asked;
   const circuit = { name, verificationKey: canonicalKey(keyJson), ...layout, url };
-  const value = registerWire.encode({ owner: actor.address, circuit, feeMax: registerFee });
-  const messages = [{ typeUrl: `/${registerWire.name}`, value }];
-  const found = await act(context, { actor, messages, spent, isAnsweredLater: true });
+  const action = registerAction(actor, { circuit, fee });
+  const found = await act(context, { actor, ...action, isAnsweredLater: true });
   if (found === undefined) return;
-  const id = idIn(found, "circuit_id");
+  const id = attributeIn(found, "circuit_id");
   const kept = folder === null ? "" : ` Other provers need a copy of ${folder}`;
   const json = { id, name, keyId: keyIdOf(circuit.verificationKey), ...layout, folder };
   answerTx(context, { found, json, text: `Registered circuit ${id}.${kept}` });
@@ -125,10 +130,7 @@ function nameFrom(source: string): string {
 }
 
 export async function listCircuits(context: Context): Promise<void> {
-  const all = await allPages(async (pagination) => {
-    const page = await ask(context, { method: queryWires.Circuits, request: { pagination } });
-    return { items: page.circuits, pagination: page.pagination };
-  });
+  const all = await fetchCircuits(context.rpc);
   const circuits = all.map(({ id, owner, keyId, circuit: { name, outputs, inputs, url } }) => {
     return { id: String(id), name, owner, keyId, outputs, inputs, url };
   });

@@ -6,17 +6,11 @@
 import { stringify } from "csv-stringify/sync";
 import { base64FromBytes } from "@pyralog/chain/base";
 import { usage } from "@pyralog/sdk/context";
+import { textIn, type FileRecord, type Pair } from "@pyralog/sdk/data";
 import { asSpreadsheetText, reinterpreted } from "@pyralog/sdk/text";
 import { CsvRows } from "./csv-rows.ts";
-import {
-  assertStorable,
-  latin1FromBase64,
-  latin1FromText,
-  type FileRecord,
-  type Pair,
-} from "./file-record.ts";
+import { assertStorable, latin1FromBase64, latin1FromText } from "./file-record.ts";
 import { withFinalBreak } from "./input-file.ts";
-import { textIn } from "@pyralog/sdk/data";
 
 const columns = ["key", "value", "encoding"];
 export const csvHeader = `${columns.join(",")}\n`;

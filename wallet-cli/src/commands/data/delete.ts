@@ -3,6 +3,8 @@ import { ChainError, compareBytes, equalBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
   dataMethods,
+  fetchBorders,
+  isAcrossPartitions,
   onNode,
   rangeOf,
   recordsText,
@@ -12,7 +14,6 @@ import {
   type Keys,
 } from "@pyralog/sdk/data";
 import type { Context } from "../context.ts";
-import { fetchBorders, isAcrossPartitions } from "./partitions.ts";
 
 interface Deleted {
   readonly count: bigint;

@@ -14,9 +14,10 @@ import {
   type Connection,
   type Export,
   type Page,
+  type Pair,
 } from "@pyralog/sdk/data";
 import type { Context } from "../context.ts";
-import { formatFrom, type Format, type Pair } from "./file-record.ts";
+import { formatFrom, type Format } from "./file-record.ts";
 import { jsonLinesFrom } from "./json-lines.ts";
 import { isDryRun } from "./on-node.ts";
 

@@ -1,21 +1,6 @@
 /** What both file formats share: the record type, its limits, and how bytes are encoded. */
 import { usage } from "@pyralog/sdk/context";
-
-export interface Pair {
-  readonly key: Uint8Array;
-  readonly value: Uint8Array;
-}
-
-/**
- * Key and value are Latin-1 strings, one character a byte. ASCII text then needs no conversion, and
- * allocating two byte arrays would cost more than the cluster spends on storing the record.
- */
-export interface FileRecord {
-  readonly key: string;
-  readonly value: string;
-  /** The record's first line in its file, from 1. */
-  readonly line: number;
-}
+import type { FileRecord } from "@pyralog/sdk/data";
 
 export type Format = "jsonl" | "csv";
 
@@ -38,14 +23,6 @@ export function assertStorable({ key, value, line }: FileRecord, name: string): 
   if (key.length + value.length <= recordBytesMax) return;
   const size = `${key.length + value.length} bytes, and the limit is ${recordBytesMax}`;
   throw usage(`${name}, line ${line}: the record has ${size}`);
-}
-
-export function recordFromPair({ key, value }: Pair, line: number): FileRecord {
-  return { key: latin1Of(key), value: latin1Of(value), line };
-}
-
-function latin1Of({ buffer, byteOffset, length }: Uint8Array): string {
-  return Buffer.from(buffer, byteOffset, length).toString("latin1");
 }
 
 /** The UTF-8 bytes of a well-formed text, in Latin-1. */

@@ -2,19 +2,21 @@
 import type { FileHandle } from "node:fs/promises";
 import { ChainError } from "@pyralog/chain/base";
 import { usage } from "@pyralog/sdk/context";
-import type { Context } from "../context.ts";
-import { roundsOf } from "./batches.ts";
-import { formatFrom, type FileRecord, type Format } from "./file-record.ts";
-import { openInput, textOf } from "./input-file.ts";
-import { readJsonLines } from "./json-lines.ts";
 import {
   createProgress,
   onNode,
   recordsText,
+  RecordWriter,
+  roundsOf,
+  type Batch,
   type Connection,
   type DataPlace,
+  type FileRecord,
 } from "@pyralog/sdk/data";
-import { RecordWriter, type Batch } from "./record-writer.ts";
+import type { Context } from "../context.ts";
+import { formatFrom, type Format } from "./file-record.ts";
+import { openInput, textOf } from "./input-file.ts";
+import { readJsonLines } from "./json-lines.ts";
 
 interface Source {
   readonly handle: FileHandle;

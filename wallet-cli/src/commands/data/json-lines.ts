@@ -1,16 +1,8 @@
 /** Records as JSON Lines: `key` and `value`, or `keyBase64` and `valueBase64` for other bytes. */
 import { usage } from "@pyralog/sdk/context";
-import { bytesAt, bytesJson } from "@pyralog/sdk/data";
+import { bytesAt, bytesJson, recordFromPair, type FileRecord, type Pair } from "@pyralog/sdk/data";
 import { fieldsOf, isObject, parseJson } from "@pyralog/sdk/files";
-import {
-  assertStorable,
-  latin1FromBase64,
-  latin1FromText,
-  lineLengthMax,
-  recordFromPair,
-  type FileRecord,
-  type Pair,
-} from "./file-record.ts";
+import { assertStorable, latin1FromBase64, latin1FromText, lineLengthMax } from "./file-record.ts";
 import { withFinalBreak } from "./input-file.ts";
 
 const names = ["key", "value", "keyBase64", "valueBase64"];

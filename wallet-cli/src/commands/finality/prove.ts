@@ -1,35 +1,31 @@
 /** `pyralog proof finality`: verifies that more than 2/3 of stake signed a header. */
 import { writeFileSync } from "node:fs";
 import { bytesFromHex } from "@pyralog/chain/base";
-import { nativeBls } from "@pyralog/chain/crypto";
 import {
+  certificateFromJson,
   certificateToJson,
   checkpointWires,
   hashSigners,
-  verifyAgainstCheckpoint,
-  verifyCertificate,
   type Certificate,
   type Finality,
 } from "@pyralog/chain/finality";
-import { hexToJson } from "@pyralog/chain/types";
+import { hexToJson, JsonNode } from "@pyralog/chain/types";
 import { createRpc, fetchStatus, queryApp } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
+import { parseJson, readInputFile } from "@pyralog/sdk/files";
+import {
+  awaitCertificate,
+  checkCertificate,
+  followSigners,
+  type Trust,
+} from "@pyralog/sdk/finality";
 import { plain, type Result } from "@pyralog/sdk/text";
-import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context } from "../context.ts";
 import { isDryRun } from "../data/on-node.ts";
-import { awaitCertificate, followSigners, readCertificate } from "./certificates.ts";
 
 type Given = Readonly<
   Record<"height" | "signers" | "after" | "file" | "output", string | undefined>
 >;
-
-interface Trust {
-  readonly source: "none" | "signers" | "certificate" | "light-client";
-  readonly chainId: string;
-  readonly signersHash?: Uint8Array;
-  /** The checkpoint, read from proved state. */
-  readonly checkpoint?: Parameters<typeof verifyAgainstCheckpoint>[1]["checkpoint"];
-}
 
 const untrusted =
   "The signer set is the certificate's own word. " +
@@ -45,20 +41,12 @@ export async function proveFinality(
   const certificate =
     given.file === undefined ? await fetchFor(context, wanted) : readCertificate(given.file);
   const trust = await trustFor(context, { certificate, given });
-  const { checkpoint, ...terms } = { ...trust, bls: nativeBls };
-  const verdict =
-    checkpoint === undefined
-      ? verifyCertificate(certificate, terms)
-      : verifyAgainstCheckpoint(certificate, { ...terms, checkpoint });
-  if (verdict.kind === "refused") {
-    const { code: reason, message } = verdict.error;
-    throw new CommandError({ code: "PROOF_FAILED", message, facts: { reason } });
-  }
+  const finality = checkCertificate(certificate, trust);
   if (given.output !== undefined) {
     if (isDryRun(context, `write the certificate to ${given.output}`)) return;
     save(certificate, given.output);
   }
-  output.answer(resultOf(verdict.value, { certificate, trust }));
+  output.answer(resultOf(finality, { certificate, trust }));
   if (trust.source === "none" && !output.json) output.say(untrusted);
 }
 
@@ -153,4 +141,11 @@ function resultOf(
     `Next signers  ${json.nextSignersHash}`,
   ].join("\n");
   return { json, text };
+}
+
+/** Also reads what `curl` saves of the RPC's response. */
+function readCertificate(file: string): Certificate {
+  const json = parseJson(readInputFile(file), file);
+  const isResponse = typeof json === "object" && json !== null && "jsonrpc" in json;
+  return certificateFromJson(isResponse ? new JsonNode(json).get("result").value : json);
 }

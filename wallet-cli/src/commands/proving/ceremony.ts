@@ -2,9 +2,9 @@
 import { join } from "node:path";
 import type { Ceremony, CeremonyStatus } from "@pyralog/circuits/ceremony";
 import { keyIdOf } from "@pyralog/circuits/verification-key";
-import { plain, type Result } from "@pyralog/sdk/text";
-import { canonicalKey } from "../circuits/snarkjs-files.ts";
+import { canonicalKey } from "@pyralog/sdk/circuits";
 import { usage } from "@pyralog/sdk/context";
+import { plain, type Result } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
 import { withProgress } from "./progress.ts";
 

@@ -1,7 +1,8 @@
 /** A rollup holds only the chain's native coin. */
+import { coinOf } from "@pyralog/sdk/actions";
 import type { Chain } from "@pyralog/sdk/client";
 import { usage } from "@pyralog/sdk/context";
-import { amountIn, coinOf } from "@pyralog/sdk/rollup";
+import { amountIn } from "@pyralog/sdk/rollup";
 import { displayFromAmount } from "@pyralog/sdk/text";
 
 export function jsonOf(

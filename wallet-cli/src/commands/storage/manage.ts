@@ -8,26 +8,26 @@ import {
   storageReplica,
   storageWires,
 } from "@pyralog/chain/modules";
+import { coinOf } from "@pyralog/sdk/actions";
 import { fetchClusters, type Chain } from "@pyralog/sdk/client";
+import type { DataPlace } from "@pyralog/sdk/data";
+import { deleteLeftovers } from "@pyralog/sdk/replicas";
+import {
+  amountText,
+  cancelDealAction,
+  endOf,
+  fetchDeal,
+  fetchDeals,
+  fetchLeftovers,
+  secondsText,
+  type Deal,
+} from "@pyralog/sdk/storage";
 import { displayFromAmount, plain, type Result } from "@pyralog/sdk/text";
 import { tableFromRows } from "#render";
 import type { Context } from "../context.ts";
 import { isDryRun } from "../data/on-node.ts";
-import { onNode, type DataPlace } from "@pyralog/sdk/data";
-import { operatorAddress } from "@pyralog/sdk/tx";
-import { act, actorOf } from "../tx/act.ts";
-import {
-  amountText,
-  anyOf,
-  coinOf,
-  dealIdFrom,
-  fetchDeal,
-  fetchDeals,
-  secondsText,
-  storagePermission,
-  type Deal,
-} from "./deals.ts";
-import { deleteKeys } from "./transfer.ts";
+import { act, actorOf, userOf } from "../tx/act.ts";
+import { dealIdFrom } from "./deals.ts";
 
 /** One deal, or those of `--from`, or all. */
 export async function showDeals(context: Context, id: string | undefined): Promise<void> {
@@ -36,31 +36,25 @@ export async function showDeals(context: Context, id: string | undefined): Promi
   const nameOf = ({ terms }: Deal): string =>
     clusters.find(({ operator }) => operator === terms.provider)?.name ?? terms.provider;
   if (id !== undefined) {
-    const deal = await fetchDeal(context, dealIdFrom(id));
+    const deal = await fetchDeal(context.rpc, dealIdFrom(id));
     const json = jsonOf(deal, nameOf(deal));
     return context.output.answer({ json, text: textOf(deal, { chain, name: nameOf(deal) }) });
   }
   const isOwn = (context.options.from ?? context.settings.from) !== undefined;
-  const deals = await fetchDeals(context, isOwn ? (await actorOf(context)).address : "");
+  const deals = await fetchDeals(context.rpc, isOwn ? (await actorOf(context)).address : "");
   const rows = deals.map((deal) => [
     String(deal.id),
     dealStatusName(deal),
     plain(nameOf(deal)).slice(0, 20),
     `${deal.passed} of ${deal.terms.audits}`,
     String(deal.missed),
-    displayFromAmount(coinOf(deal.earned, chain), chain.denominations),
+    displayFromAmount(coinOf(BigInt(deal.earned), chain), chain.denominations),
   ]);
   const head = ["deal", "status", "provider", "passed", "missed", "earned"];
   context.output.answer({
     json: { deals: deals.map((deal) => jsonOf(deal, nameOf(deal))) },
     text: rows.length === 0 ? "There are no storage deals." : tableFromRows(head, rows),
   });
-}
-
-const timeOf = (seconds: bigint): string => new Date(Number(seconds) * 1000).toISOString();
-
-function endOf({ startedAt, terms }: Deal): string | null {
-  return startedAt === 0n ? null : timeOf(startedAt + BigInt(terms.audits * terms.periodSeconds));
 }
 
 function jsonOf(deal: Deal, cluster: string): Result["json"] {
@@ -81,7 +75,7 @@ function jsonOf(deal: Deal, cluster: string): Result["json"] {
     missed,
     missedInARow,
     unrevealed,
-    endsAt: endOf(deal),
+    endsAt: endOf(deal)?.toISOString() ?? null,
     bytes: storageReplica.replicaBytesOf(terms),
     root: hexFromBytes(terms.root),
     prefix: storageKeys.replica(deal.id),
@@ -104,7 +98,7 @@ function textOf(deal: Deal, { chain, name }: { chain: Chain; name: string }): st
     ["collateral", amountText(terms.collateral, chain) + (isLost ? ", paid to the owner" : "")],
     ["audits", `${terms.audits}, one every ${secondsText(terms.periodSeconds)}`],
     ["so far", `${passed} passed, ${missed} missed, ${unrevealed} paid without the owner's link`],
-    ["ends", endOf(deal) ?? "not accepted"],
+    ["ends", endOf(deal)?.toISOString() ?? "not accepted"],
   ];
   const warnings = [
     deal.missedInARow > 0 &&
@@ -121,32 +115,14 @@ function textOf(deal: Deal, { chain, name }: { chain: Chain; name: string }): st
 export async function cancelDeal(context: Context, text: string): Promise<void> {
   const id = dealIdFrom(text);
   const actor = await actorOf(context);
-  const messages = [anyOf(storageWires.cancelWire, { owner: actor.address, id })];
-  await act(context, { actor, messages });
+  await act(context, { actor, ...cancelDealAction({ owner: actor.address, id }) });
 }
 
 /** Deletes what the deals of `--from` no longer need in a cluster. */
 export async function cleanDeals(context: Context, place: DataPlace): Promise<void> {
-  const actor = await actorOf(context);
-  const operator = operatorAddress(actor.bytes, actor.chain);
-  const prefixes = (await fetchDeals(context, actor.address)).flatMap((deal) => {
-    const { id, terms, status } = deal;
-    const isOwner = terms.owner === actor.address;
-    return [
-      isOwner && status !== storageWires.dealStatus.offered && storageKeys.offer(terms),
-      isOwner && hasDealEnded(deal) && storageKeys.seed(terms),
-      terms.provider === operator && hasDealEnded(deal) && storageKeys.replica(id),
-    ].filter((prefix) => prefix !== false);
-  });
+  const prefixes = await fetchLeftovers(context.rpc, await userOf(context));
   if (isDryRun(context, `delete ${prefixes.length === 0 ? "nothing" : prefixes.join(", ")}`))
     return;
-  let deleted = 0;
-  await onNode(context, {
-    place,
-    needs: storagePermission,
-    async work(_, connection) {
-      for (const prefix of prefixes) deleted += await deleteKeys(connection, prefix);
-    },
-  });
+  const deleted = await deleteLeftovers(context, { place, prefixes });
   context.output.answer({ json: { deleted }, text: `${deleted} keys deleted` });
 }

@@ -1,9 +1,11 @@
 import { later } from "../later.ts";
 import { withKey } from "./deals.ts";
 
-export const offerDeal = later(async () => withKey((await import("./offer.ts")).offerDeal));
-export const acceptDeal = later(async () => withKey((await import("./accept.ts")).acceptDeal));
-export const fetchReplica = later(async () => withKey((await import("./fetch.ts")).fetchReplica));
+export const offerDeal = later(async () => withKey((await import("./replicas.ts")).offerDeal));
+export const acceptDeal = later(async () => withKey((await import("./replicas.ts")).acceptDeal));
+export const fetchReplica = later(async () =>
+  withKey((await import("./replicas.ts")).fetchReplica),
+);
 export const showDeals = later(async () => (await import("./manage.ts")).showDeals);
 export const cancelDeal = later(async () => (await import("./manage.ts")).cancelDeal);
 export const cleanDeals = later(async () => (await import("./manage.ts")).cleanDeals);

@@ -1,8 +1,9 @@
 /** Sends any messages as the key of `--from`: preview, confirm, sign, and wait for the block. */
+import type { Any } from "@pyralog/chain/codec";
+import type { Caller } from "@pyralog/sdk/actions";
 import type { Chain, Coin, FoundTx } from "@pyralog/sdk/client";
 import { bothFromAmount } from "@pyralog/sdk/text";
 import { wordsOf } from "@pyralog/sdk/words";
-import type { Any } from "@pyralog/chain/codec";
 import type { Context } from "../context.ts";
 import { haltWarning, type StakeChange } from "../stake/halt-warning.ts";
 import { draftTx, previewOf } from "@pyralog/sdk/tx";
@@ -23,6 +24,16 @@ export async function actorOf(context: Context): Promise<Actor> {
   context.assertUsable(name, chain);
   const { address: bytes } = context.party(context.options.onBehalfOf ?? name, chain.prefix);
   return { chain, name, bytes, address: context.spelled(bytes, chain.prefix).address };
+}
+
+/** The actor for the library's steps. The command prints the result. */
+export async function userOf(context: Context): Promise<Caller> {
+  const actor = await actorOf(context);
+  return {
+    ...actor,
+    secretKey: async () => (await context.unlock(actor.name)).secretKey,
+    send: (work) => act(context, { actor, ...work, isAnsweredLater: true }),
+  };
 }
 
 /** Returns the transaction's result, or undefined if no block was awaited. */

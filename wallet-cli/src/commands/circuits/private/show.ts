@@ -1,30 +1,38 @@
-import { queryWires, type Instance } from "@pyralog/circuits/private-wires";
-import { allPages } from "@pyralog/sdk/client";
+import type { Instance } from "@pyralog/circuits/private-wires";
+import { fetchCircuit, named } from "@pyralog/sdk/circuits";
+import {
+  fetchInstance,
+  fetchInstances,
+  fieldNamesOf,
+  readState,
+} from "@pyralog/sdk/private-contracts";
 import { tableFromRows } from "#render";
 import type { Context } from "../../context.ts";
-import { actorOf } from "../../tx/act.ts";
+import { userOf } from "../../tx/act.ts";
 import { findLocal } from "../circuit-folder.ts";
-import { ask, fetchCircuit } from "../queries.ts";
-import { named, namedText } from "../signals.ts";
-import { fetchInstance, fieldNamesOf, readState } from "./party.ts";
+import { namedText } from "../input-files.ts";
+import { idFrom } from "../queries.ts";
 
 /** A non-party sees only the public fields. */
 export async function showInstance(
   context: Context,
   asked: { readonly instance: string; readonly folder: string | undefined },
 ): Promise<void> {
-  const instance = await fetchInstance(context, asked.instance);
-  const registered = await fetchCircuit(context, instance.circuitId);
+  const instance = await fetchInstance(context.rpc, idFrom(asked.instance, "an instance"));
+  const registered = await fetchCircuit(context.rpc, instance.circuitId);
   const { options, settings, keystore } = context;
   const hasKey = (options.from ?? settings.from) !== undefined || keystore.list().length === 1;
-  const actor = hasKey ? await actorOf(context) : undefined;
+  const actor = hasKey ? await userOf(context) : undefined;
   let state: Readonly<Record<string, string>> | null = null;
   if (actor !== undefined && instance.parties.includes(actor.address)) {
-    const { fields } = await readState(context, { actor, instance });
+    const { fields } = await readState(actor, instance);
     const local = await findLocal(context, { registered, folder: asked.folder });
     if (local === undefined) context.output.say("Pass --circuit FOLDER to see the fields' names.");
     const numbered = fields.map((_, at) => `state[${at}]`);
-    state = named(local ? fieldNamesOf(local.signals, fields.length) : numbered, fields);
+    state = named(
+      local ? fieldNamesOf(local.signals.privateInputs, fields.length) : numbered,
+      fields,
+    );
   }
   const lines = [
     `Instance    ${instance.id}`,
@@ -41,12 +49,7 @@ export async function listInstances(context: Context, who: string | undefined): 
   const { prefix } = await context.chain();
   const { address } = context.party(who ?? context.fromName(), prefix);
   const party = context.spelled(address, prefix).address;
-  const all = await allPages(async (pagination) => {
-    const request = { party, pagination };
-    const page = await ask(context, { method: queryWires.Instances, request });
-    return { items: page.instances, pagination: page.pagination };
-  });
-  const instances = all.map(summaryOf);
+  const instances = (await fetchInstances(context.rpc, party)).map(summaryOf);
   const rows = instances.map((each) => [
     each.id,
     each.circuitId,

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { Archive, secretsOf } from "../src/commands/storage/archive.ts";
+import { Archive, secretsOf } from "../../src/replicas/archive.ts";
 
 const secretKey = new Uint8Array(32).fill(1);
 const keyOf = (salt) => secretsOf(secretKey, new Uint8Array(32).fill(salt)).key;

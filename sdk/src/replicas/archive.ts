@@ -8,7 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bytesFromText, concatBytes } from "@pyralog/chain/base";
 import { storageLimits, storageReplica, type storageWires } from "@pyralog/chain/modules";
-import { CommandError, usage } from "@pyralog/sdk/context";
+import { CommandError, usage } from "#context";
 import type { Pair } from "../data/file-record.ts";
 
 type Shape = Pick<storageWires.Terms, "segments" | "segmentChunks">;

@@ -1,38 +1,24 @@
 /** A party's secrets: its encryption key, and through it an instance's shared key. */
-import { createHmac, randomBytes } from "node:crypto";
+import { hmac } from "@noble/hashes/hmac.js";
+import { sha256 } from "@noble/hashes/sha2.js";
 import { bytesFromText, fromBigEndian } from "@pyralog/chain/base";
 import { fieldFromBytes, fieldOrder } from "@pyralog/circuits/notes";
 import { decryptState, type PlainState } from "@pyralog/circuits/private-state";
 import { queryWires, type Instance } from "@pyralog/circuits/private-wires";
-import type { CircuitSignals } from "@pyralog/circuits/prover";
-import { loadCrypto } from "@pyralog/sdk/keys";
-import type { SecretPart } from "@pyralog/sdk/files";
-import { CommandError, usage } from "@pyralog/sdk/context";
-import { Context } from "../../context.ts";
-import type { Actor } from "../../tx/act.ts";
-import { ask, idFrom } from "../queries.ts";
+import type { Caller } from "#actions";
+import { ask } from "#circuits";
+import { allPages, type Rpc } from "#client";
+import { CommandError, usage } from "#context";
+import { loadCrypto } from "#keys";
+import { randomBytes } from "#platform";
 
 /** The private inputs that the wallet sets, besides the state. */
 const frameInputs: readonly string[] = ["key", "oldNonce", "newNonce"];
 
-/** Decrypting and signing both need the key; its password is asked for once. */
-export class UnlockingContext extends Context {
-  #secret: Promise<SecretPart> | undefined;
-
-  constructor({ options, output, prompter, rpc }: Context) {
-    super(options, { output, prompter, rpc });
-  }
-
-  override unlock(name: string): Promise<SecretPart> {
-    return (this.#secret ??= super.unlock(name));
-  }
-}
-
 /** The X25519 secret follows from the account's key, so its mnemonic restores it. */
-export async function decryptionKeyOf(context: Context, { name }: Actor): Promise<Uint8Array> {
-  const { secretKey } = await context.unlock(name);
-  const hash = createHmac("sha256", secretKey).update("pyralog private contracts encryption key");
-  return new Uint8Array(hash.digest());
+export async function decryptionKeyOf(actor: Caller): Promise<Uint8Array> {
+  const label = bytesFromText("pyralog private contracts encryption key");
+  return hmac(sha256, await actor.secretKey(), label);
 }
 
 /**
@@ -51,19 +37,22 @@ export function randomField(): bigint {
   return fromBigEndian(randomBytes(64)) % fieldOrder;
 }
 
-export async function fetchInstance(context: Context, text: string): Promise<Instance> {
-  const request = { id: idFrom(text, "an instance") };
-  return (await ask(context, { method: queryWires.Instance, request })).instance;
+export async function fetchInstance(rpc: Rpc, id: bigint): Promise<Instance> {
+  return (await ask(rpc, { method: queryWires.Instance, request: { id } })).instance;
+}
+
+export function fetchInstances(rpc: Rpc, party: string): Promise<readonly Instance[]> {
+  return allPages(async (pagination) => {
+    const page = await ask(rpc, { method: queryWires.Instances, request: { party, pagination } });
+    return { items: page.instances, pagination: page.pagination };
+  });
 }
 
 /** @throws CommandError `STATE_UNREADABLE` */
-export async function readState(
-  context: Context,
-  { actor, instance }: { readonly actor: Actor; readonly instance: Instance },
-): Promise<PlainState> {
+export async function readState(actor: Caller, instance: Instance): Promise<PlainState> {
   const sealed = instance.envelopes[instance.parties.indexOf(actor.address)];
   if (sealed === undefined) throw unreadable(`${actor.name} is not a party to this instance`);
-  const secretKey = await decryptionKeyOf(context, actor);
+  const secretKey = await decryptionKeyOf(actor);
   const opened = (await loadCrypto()).open({
     secretKey,
     sealed,
@@ -83,7 +72,7 @@ function unreadable(message: string): CommandError {
 }
 
 /** A contract's first private inputs are its state. @throws CommandError `USAGE` */
-export function fieldNamesOf({ privateInputs }: CircuitSignals, count: number): readonly string[] {
+export function fieldNamesOf(privateInputs: readonly string[], count: number): readonly string[] {
   const rest = new Set(privateInputs.slice(count));
   if (frameInputs.every((name) => rest.has(name))) return privateInputs.slice(0, count);
   throw usage(

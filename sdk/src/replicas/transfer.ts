@@ -1,5 +1,4 @@
 /** Moves a replica between a node's RPC, the wallet's archive and a cluster's keys. */
-import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromBase64, bytesFromText, ChainError, concatBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import {
@@ -8,18 +7,12 @@ import {
   storageReplica,
   type storageWires,
 } from "@pyralog/chain/modules";
-import { createRpc, textAt } from "@pyralog/sdk/client";
-import {
-  dataMethods,
-  rangeOf,
-  withRetries,
-  type Connection,
-  type DataPlace,
-} from "@pyralog/sdk/data";
-import { plain } from "@pyralog/sdk/text";
-import { CommandError, usage } from "@pyralog/sdk/context";
-import type { Context } from "../context.ts";
-import { localNodes } from "../local-network.ts";
+import { createRpc, textAt } from "#client";
+import { CommandError, usage, type CallContext } from "#context";
+import { dataMethods, onNode, rangeOf, withRetries, type Connection, type DataPlace } from "#data";
+import { sleep } from "#platform";
+import { storagePermission } from "#storage";
+import { plain } from "#text";
 import type { Archive } from "./archive.ts";
 
 type Terms = storageWires.Terms;
@@ -35,22 +28,6 @@ const [triesMax, pauseMs] = [6, 250];
 const sayEveryMs = 1000;
 /** The node may be one block behind, or its cluster member one entry behind. */
 const isTransient = /STORAGE_BUSY|CLUSTER_UNAVAILABLE|DEAL_UNKNOWN|PART_MISSING/;
-
-/** Where others reach this cluster: `--url`, the local node with this data port, or `--node`. */
-export function publicUrl(
-  context: Context,
-  asked: DataPlace & { readonly url: string | undefined; readonly isDev: boolean },
-): string {
-  const endpoint = asked.endpoint?.replace(/^https?:\/\//, "");
-  const local = localNodes(context.home).find((node) => node.etcd === endpoint);
-  const url = asked.url ?? local?.rpc ?? context.nodeUrl;
-  const fault = dealUrlFault(url);
-  if (fault !== undefined) throw usage(`"${plain(url)}" cannot be published: ${fault}`);
-  if (!asked.isDev && /\/\/(?:127\.|localhost|\[::1\])/.test(url)) {
-    context.output.say(`Warning: other machines cannot reach ${url}; give a public --url.`);
-  }
-  return url;
-}
 
 export async function fetchPart(source: Source, part: number | "index"): Promise<Uint8Array> {
   const { url, id, copy } = source;
@@ -74,7 +51,7 @@ export async function fetchPart(source: Source, part: number | "index"): Promise
 
 /** Recomputes the root of the terms from every byte. Returns the index. */
 export async function download(
-  context: Context,
+  context: CallContext,
   work: { readonly source: Source; readonly terms: Terms; readonly archive: Archive },
 ): Promise<Uint8Array> {
   const { source, terms, archive } = work;
@@ -113,7 +90,7 @@ export interface Upload {
 }
 
 /** The index comes last, so that a copy with an index is whole. */
-export async function upload(context: Context, work: Upload): Promise<void> {
+export async function upload(context: CallContext, work: Upload): Promise<void> {
   const { connection, prefix, archive, shape, index } = work;
   const report = progressOf(context, { verb: "Stored", shape });
   let number = 0;
@@ -133,7 +110,7 @@ export async function putKey(
 }
 
 /** Returns how many keys there were. */
-export async function deleteKeys(connection: Connection, prefix: string): Promise<number> {
+async function deleteKeys(connection: Connection, prefix: string): Promise<number> {
   const request = { ...rangeOf({ key: prefix, isPrefix: true }), prevKv: false };
   const remove = () => connection.node.call(dataMethods.deleteRange, request);
   return Number((await withRetries(connection, remove)).deleted);
@@ -170,7 +147,7 @@ export async function undoneOnFailure<Value>(
 }
 
 function progressOf(
-  { output }: Context,
+  { output }: CallContext,
   { verb, shape }: { readonly verb: string; readonly shape: Shape },
 ): (segment: number) => void {
   let said = performance.now();
@@ -179,4 +156,23 @@ function progressOf(
     said = performance.now();
     output.say(`${verb} ${Math.floor((100 * (segment + 1)) / shape.segments)} % of the replica.`);
   };
+}
+
+/** @throws CommandError `USAGE` */
+export function assertPublishable(url: string): void {
+  const fault = dealUrlFault(url);
+  if (fault !== undefined) throw usage(`"${plain(url)}" cannot be published: ${fault}`);
+}
+
+/** Returns how many keys there were. */
+export function deleteLeftovers(
+  context: CallContext,
+  { place, prefixes }: { readonly place: DataPlace; readonly prefixes: readonly string[] },
+): Promise<number> {
+  const work = async (_: unknown, connection: Connection): Promise<number> => {
+    let deleted = 0;
+    for (const prefix of prefixes) deleted += await deleteKeys(connection, prefix);
+    return deleted;
+  };
+  return onNode(context, { place, needs: storagePermission, work });
 }

@@ -1,7 +1,10 @@
 /** One write cannot touch keys of several partitions, so large writes are cut at their borders. */
 import { compareBytes } from "@pyralog/chain/base";
-import { bulkMethods, hasStatus, ownersOf, shardMethods, type DataNode } from "@pyralog/sdk/data";
-import { ClientError } from "@pyralog/sdk/client";
+import { ClientError } from "#client";
+import { bulkMethods } from "./bulk-methods.ts";
+import { hasStatus, type DataNode } from "./grpc.ts";
+import { shardMethods } from "./shard-methods.ts";
+import { ownersOf } from "./shard-owners.ts";
 
 export function isAcrossPartitions(error: unknown): boolean {
   return error instanceof ClientError && error.message.includes("several partitions");

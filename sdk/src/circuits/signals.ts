@@ -1,28 +1,17 @@
 /** Signal values from circom's `input.json`. Errors never show values, which may be secret. */
 import { fieldOrder } from "@pyralog/circuits/notes";
-import { usage } from "@pyralog/sdk/context";
-import { isObject, parseJson, readInputFile } from "@pyralog/sdk/files";
+import { usage } from "#context";
 
 /** By the signal's name without indices; arrays are flattened. */
 export type Values = ReadonlyMap<string, readonly bigint[]>;
 
 const depthMax = 8;
 
-export function readJson(file: string): unknown {
-  return parseJson(readInputFile(file), file);
-}
-
-/** Private values come from files alone, since other users see a command line. */
-export function readValues(file: string | undefined): Values {
-  if (file === undefined) return new Map();
-  if (/^\s*[[{]/.test(file)) throw usage("private values go in a JSON file; give its name");
-  return valuesFrom(readJson(file), file);
-}
-
 export function valuesFrom(json: unknown, place: string): Values {
-  if (!isObject(json)) throw usage(`${place} must be a JSON object of signals, as {"n": "35"}`);
+  if (typeof json !== "object" || json === null || Array.isArray(json))
+    throw usage(`${place} must be a JSON object of signals, as {"n": "35"}`);
   return new Map(
-    Object.entries(json).map(([name, value]) => [
+    Object.entries(json).map(([name, value]: [string, unknown]) => [
       name,
       [value].flat(depthMax).map((each) => numberFrom(each, `${place}: ${name.slice(0, 64)}`)),
     ]),
@@ -31,7 +20,10 @@ export function valuesFrom(json: unknown, place: string): Values {
 
 /** A negative number counts back from the field's order, as in circom. */
 export function numberFrom(json: unknown, place: string): bigint {
-  const text = typeof json === "string" || Number.isSafeInteger(json) ? String(json) : "";
+  const text =
+    typeof json === "string" || typeof json === "bigint" || Number.isSafeInteger(json)
+      ? String(json)
+      : "";
   const isHash = /^(?=.*[a-f])[\da-f]{64}$/.test(text);
   if (!isHash && !/^(?:-?\d{1,78}|0x[\da-f]{1,64})$/i.test(text)) {
     throw usage(`${place} must be a whole number; write a large one in quotes, or as "0x…"`);
@@ -84,12 +76,6 @@ export function named(
   list: readonly (bigint | string)[],
 ): Readonly<Record<string, string>> {
   return Object.fromEntries(names.map((name, at) => [name, String(list[at] ?? "")]));
-}
-
-export function namedText(values: Readonly<Record<string, string>>): string {
-  return Object.entries(values)
-    .map(([name, value]) => `${name} = ${value}`)
-    .join(", ");
 }
 
 function signalOf(name: string): string {

@@ -1,5 +1,4 @@
-/** `pyralog storage deal`: encrypts a prefix at one revision, and offers it to a provider. */
-import { randomBytes } from "node:crypto";
+/** Encrypts a prefix at one revision, and offers it to a provider. */
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import {
   storageKeys,
@@ -8,11 +7,9 @@ import {
   storageReplica,
   storageWires,
 } from "@pyralog/chain/modules";
-import { fetchClusters, type Chain, type FoundTx } from "@pyralog/sdk/client";
-import { amountFromText, plain } from "@pyralog/sdk/text";
-import { CommandError, durations, quantityFrom, usage } from "@pyralog/sdk/context";
-import type { Context } from "../context.ts";
-import type { Pair } from "../data/file-record.ts";
+import { anyOf, coinOf, type Caller } from "#actions";
+import { fetchClusters } from "#client";
+import { CommandError, usage, type CallContext } from "#context";
 import {
   createProgress,
   onNode,
@@ -21,26 +18,37 @@ import {
   recordsText,
   type Connection,
   type DataPlace,
-} from "@pyralog/sdk/data";
-import { findOperator } from "@pyralog/sdk/tx";
-import { act, actorOf, type Actor } from "../tx/act.ts";
-import { answerFromFound } from "../tx/tx-answer.ts";
+} from "#data";
+import { randomBytes } from "#platform";
+import { storagePermission } from "#storage";
+import { plain } from "#text";
+import { findOperator } from "#tx";
+import type { Pair } from "../data/file-record.ts";
 import { Archive, secretsOf, type DealSecrets } from "./archive.ts";
-import { anyOf, assertWaitsForBlock, coinOf, storagePermission } from "./deals.ts";
-import { fetchPart, indexOf, publicUrl, putKey, undoneOnFailure, upload } from "./transfer.ts";
+import { fetchPart, indexOf, putKey, undoneOnFailure, upload } from "./transfer.ts";
 
-export interface OfferWords extends DataPlace {
+export interface Offer<Found> {
+  readonly actor: Caller<Found>;
+  readonly place: DataPlace;
   readonly prefix: string;
+  /** A cluster's name, or its operator's address. */
   readonly provider: string;
-  readonly pay: string;
-  readonly duration: string;
-  readonly collateral: string | undefined;
-  readonly every: string | undefined;
-  readonly url: string | undefined;
+  readonly pay: bigint;
+  readonly collateral: bigint;
+  readonly schedule: ReturnType<typeof scheduleOf>;
+  /** Where the provider downloads the replica. */
+  readonly url: string;
 }
 
-interface Draft {
-  readonly actor: Actor;
+export interface Offered<Found> {
+  readonly found: Found;
+  readonly terms: storageWires.Terms;
+  readonly records: number;
+  readonly revision: bigint;
+}
+
+interface Draft<Found> {
+  readonly actor: Caller<Found>;
   readonly prefix: string;
   readonly terms: storageWires.Terms;
   readonly secrets: DealSecrets;
@@ -51,10 +59,11 @@ interface Draft {
 const [auditsUsual, periodSecondsLeast, periodSecondsUsual] = [10, 5, 3600];
 const ownKeys = bytesFromText(storagePrefix);
 
-export async function offerDeal(context: Context, words: OfferWords): Promise<void> {
-  assertWaitsForBlock(context);
-  const schedule = scheduleFrom(words);
-  const actor = await actorOf(context);
+export async function offerReplica<Found>(
+  context: CallContext,
+  words: Offer<Found>,
+): Promise<Offered<Found>> {
+  const { actor, schedule } = words;
   const { chain } = actor;
   const entries = await fetchClusters(context.rpc);
   const cluster = findOperator(context, { noun: "cluster", text: words.provider, entries, chain });
@@ -63,44 +72,41 @@ export async function offerDeal(context: Context, words: OfferWords): Promise<vo
     ...schedule,
     owner: actor.address,
     provider: cluster.operator,
-    pay: amountIn(words.pay, chain),
-    collateral: amountIn(words.collateral ?? words.pay, chain),
-    salt: new Uint8Array(randomBytes(32)),
-    sourceUrl: publicUrl(context, { ...words, isDev: chain.dev }),
+    pay: String(words.pay),
+    collateral: String(words.collateral),
+    salt: randomBytes(32),
+    sourceUrl: words.url,
   };
-  const secrets = secretsOf((await context.unlock(actor.name)).secretKey, terms.salt);
+  const secrets = secretsOf(await actor.secretKey(), terms.salt);
   const draft = { actor, prefix: words.prefix, terms, secrets };
-  await Archive.use((archive) =>
+  return Archive.use((archive) =>
     onNode(context, {
-      place: words,
+      place: words.place,
       needs: `read on "${plain(words.prefix)}" and ${storagePermission}`,
       work: (_, connection) => offer(context, { ...draft, connection, archive }),
     }),
   );
 }
 
-const secondsIn = (text: string): number => Math.ceil(quantityFrom(text, durations) / 1000);
-
-function scheduleFrom(words: OfferWords): { audits: number; periodSeconds: number } {
+/** `every` is the time between audits. @throws CommandError `USAGE` */
+export function scheduleOf({
+  seconds,
+  every,
+}: {
+  readonly seconds: number;
+  readonly every: number | undefined;
+}): { audits: number; periodSeconds: number } {
   const { auditsMax, periodSecondsMax } = storageLimits;
-  const seconds = secondsIn(words.duration);
   const usual = Math.min(periodSecondsUsual, Math.floor(seconds / auditsUsual));
   const least = Math.max(Math.min(periodSecondsLeast, seconds), Math.ceil(seconds / auditsMax));
-  const periodSeconds = words.every === undefined ? Math.max(usual, least) : secondsIn(words.every);
+  const periodSeconds = every ?? Math.max(usual, least);
   const audits = Math.ceil(seconds / periodSeconds);
   if (periodSeconds > seconds) throw usage("--every is longer than --for");
   if (audits <= auditsMax && periodSeconds <= periodSecondsMax) return { audits, periodSeconds };
   throw usage(`a deal has at most ${auditsMax} audits, at most 30d apart; change --for or --every`);
 }
 
-function amountIn(text: string, chain: Chain): string {
-  const { denom, amount } = amountFromText(text, chain.denominations);
-  const own = coinOf("0", chain).denom;
-  if (denom === own && amount > 0n) return String(amount);
-  throw usage(`pay and collateral are amounts of ${own} above zero, such as 1.5pyr`);
-}
-
-async function offer(context: Context, draft: Draft): Promise<void> {
+async function offer<Found>(context: CallContext, draft: Draft<Found>): Promise<Offered<Found>> {
   const { actor, secrets, connection, archive } = draft;
   const taken = { records: 0, revision: 0n };
   const prefix = bytesFromText(draft.prefix);
@@ -118,27 +124,29 @@ async function offer(context: Context, draft: Draft): Promise<void> {
   const [offerPrefix, seedKey] = [storageKeys.offer(terms), storageKeys.seed(terms)];
   const what = `${recordsText(taken.records)} under "${plain(draft.prefix)}"`;
   context.output.say(`Encrypted ${what} at revision ${taken.revision}.`);
-  const send = async (): Promise<FoundTx | undefined> => {
+  const send = async (): Promise<Found> => {
     if (context.options.dryRun !== true) {
       await putKey(connection, { key: seedKey, value: secrets.seed });
       await upload(context, { connection, prefix: offerPrefix, archive, shape, index });
     }
-    return act(context, {
-      actor,
+    return actor.send({
       messages: [anyOf(storageWires.offerWire, { terms })],
-      spent: [coinOf(terms.pay, actor.chain)],
+      spent: [coinOf(BigInt(terms.pay), actor.chain)],
       shown: "the terms, the size (but no key or value), the URL",
-      isAnsweredLater: true,
     });
   };
   const found = await undoneOnFailure(send, { connection, prefixes: [offerPrefix, seedKey] });
-  if (found !== undefined) await conclude(context, { found, terms, ...taken });
+  return { found, terms, ...taken };
 }
 
 /** @yields the records of one revision, without the keys of other deals */
 async function* pagesOf(
-  { output }: Context,
-  { connection, prefix, taken }: Draft & { readonly taken: { records: number; revision: bigint } },
+  { output }: CallContext,
+  {
+    connection,
+    prefix,
+    taken,
+  }: Draft<unknown> & { readonly taken: { records: number; revision: bigint } },
 ): AsyncGenerator<readonly Pair[]> {
   const report = createProgress(output, "Encrypted");
   const range = { ...rangeOf({ key: prefix, isPrefix: true }), revision: 0n };
@@ -155,19 +163,12 @@ async function* pagesOf(
   if (hasSkipped) output.say(`The keys under ${textFromBytes(ownKeys)} are left out.`);
 }
 
-async function conclude(
-  { output }: Context,
-  made: { found: FoundTx; terms: storageWires.Terms; records: number; revision: bigint },
+/** Says so if the provider could not download the offer. */
+export async function checkOffer(
+  { output }: CallContext,
+  { id, url }: { readonly id: bigint; readonly url: string },
 ): Promise<void> {
-  const { found, terms, records, revision } = made;
-  const event = found.events.find(({ type }) => type === "storage_deal");
-  const id = BigInt(event?.attributes.find(({ key }) => key === "id")?.value ?? 0);
-  const bytes = storageReplica.replicaBytesOf(terms);
-  output.answer({
-    json: { ...answerFromFound(found), id: Number(id), records, revision: String(revision), bytes },
-    text: `Deal ${id} is on offer for a day. The provider runs \`pyralog storage accept ${id}\`.`,
-  });
-  await fetchPart({ url: terms.sourceUrl, id, copy: "offer" }, "index").catch((error: unknown) => {
+  await fetchPart({ url, id, copy: "offer" }, "index").catch((error: unknown) => {
     const reason = error instanceof Error ? error.message : String(error);
     output.say(`Warning: ${reason}. The provider then needs \`accept --source URL\`.`);
   });

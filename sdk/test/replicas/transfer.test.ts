@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { textFromBytes } from "@pyralog/chain/base";
 import { dataMethods } from "@pyralog/sdk/data";
-import { undoneOnFailure } from "../src/commands/storage/transfer.ts";
+import { undoneOnFailure } from "../../src/replicas/transfer.ts";
 
 /** The keys that are left when storing a replica is followed by a failure. */
 async function keysAfterFailure(before) {

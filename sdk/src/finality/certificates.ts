@@ -1,37 +1,26 @@
-/** Loads certificates from a node or a file, and verifies the chain of trust between them. */
-import { setTimeout as sleep } from "node:timers/promises";
+/** Loads certificates from a node, and verifies the chain of trust between them. */
 import { equalBytes } from "@pyralog/chain/base";
-import { nativeBls } from "@pyralog/chain/crypto";
 import {
   absenceFromLog,
-  certificateFromJson,
   checkpointWires,
   hashSigners,
   verifyCertificate,
   type Certificate,
 } from "@pyralog/chain/finality";
-import { JsonNode } from "@pyralog/chain/types";
-import { ClientError, queryApp, type Rpc } from "@pyralog/sdk/client";
-import type { Output } from "#render";
-import { CommandError } from "@pyralog/sdk/context";
-import { parseJson, readInputFile } from "@pyralog/sdk/files";
+import { ClientError, queryApp, type Rpc } from "#client";
+import { CommandError, type Output } from "#context";
+import { sleep } from "#platform";
+import { bls } from "./bls.ts";
 
 const pollMs = 500;
 /** The most checkpoints between a trusted certificate and the requested one. */
 const stepsMax = 100_000n;
 
-/** Also reads what `curl` saves of the RPC's response. */
-export function readCertificate(file: string): Certificate {
-  const json = parseJson(readInputFile(file), file);
-  const isResponse = typeof json === "object" && json !== null && "jsonrpc" in json;
-  return certificateFromJson(isResponse ? new JsonNode(json).get("result").value : json);
-}
-
 /**
  * Height 0 is the newest. Returns the node's reason if it has none. CometBFT's own RPC lacks
  * `finality_certificate`, so this asks the module.
  */
-async function fetchCertificate(rpc: Rpc, height: bigint): Promise<Certificate | string> {
+export async function fetchCertificate(rpc: Rpc, height: bigint): Promise<Certificate | string> {
   const path = "/pyralog.checkpoints.v1.Query/Certificate";
   const method = checkpointWires.queryWires.Certificate;
   try {
@@ -89,7 +78,7 @@ export async function followSigners(
   });
   const { interval } = params;
   if (interval === 0n || (to.height - from.height) / interval > stepsMax) return signersHash;
-  const terms = { bls: nativeBls, chainId: from.chainId };
+  const terms = { bls, chainId: from.chainId };
   const first = (from.height / interval + 1n) * interval;
   for (let at = first; at < to.height && !equalBytes(signersHash, wanted); at += interval) {
     const between = await fetchCertificate(rpc, at);

@@ -1,28 +1,22 @@
-/** `pyralog storage fetch`: verifies a whole replica before it writes any of its records. */
+/** Verifies a whole replica before it writes any of its records. */
 import { bytesFromText, compareBytes, concatBytes, equalBytes } from "@pyralog/chain/base";
 import { dealStatusName, hasDealEnded, storageKeys } from "@pyralog/chain/modules";
-import { plain } from "@pyralog/sdk/text";
-import { usage } from "@pyralog/sdk/context";
-import type { Context } from "../context.ts";
+import type { Caller } from "#actions";
+import { usage, type CallContext } from "#context";
+import { createProgress, onNode, rangeOf, readPages, type Connection, type DataPlace } from "#data";
+import { fetchDeal, storagePermission } from "#storage";
+import { plain } from "#text";
 import { roundsOf } from "../data/batches.ts";
 import { recordFromPair, type FileRecord, type Pair } from "../data/file-record.ts";
-import {
-  createProgress,
-  onNode,
-  rangeOf,
-  readPages,
-  recordsText,
-  type Connection,
-  type DataPlace,
-} from "@pyralog/sdk/data";
 import { RecordWriter } from "../data/record-writer.ts";
-import { actorOf } from "../tx/act.ts";
 import { Archive, secretsOf } from "./archive.ts";
-import { dealIdFrom, fetchDeal, storagePermission } from "./deals.ts";
 import { download, putKey } from "./transfer.ts";
 
-export interface FetchWords extends DataPlace {
-  readonly id: string;
+export interface Retrieval {
+  readonly actor: Caller;
+  readonly id: bigint;
+  readonly place: DataPlace;
+  /** Where to download the replica, if not from the provider. */
   readonly source: string | undefined;
   /** Restores into this prefix instead of the one that was backed up. */
   readonly into: string | undefined;
@@ -38,19 +32,21 @@ interface Restore {
 
 const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
-export async function fetchReplica(context: Context, words: FetchWords): Promise<void> {
-  const id = dealIdFrom(words.id);
-  const actor = await actorOf(context);
-  const deal = await fetchDeal(context, id);
+export async function restoreReplica(
+  context: CallContext,
+  words: Retrieval,
+): Promise<{ readonly prefix: string; readonly records: number }> {
+  const { id, actor } = words;
+  const deal = await fetchDeal(context.rpc, id);
   const { terms } = deal;
   if (terms.owner !== actor.address) {
     throw usage(`deal ${id} belongs to ${terms.owner}; give that key with --from`);
   }
   if (deal.providerUrl === "")
     throw usage(`deal ${id} is ${dealStatusName(deal)}: nobody stores it`);
-  const { key, seed } = secretsOf((await context.unlock(actor.name)).secretKey, terms.salt);
+  const { key, seed } = secretsOf(await actor.secretKey(), terms.salt);
   const source = { url: words.source ?? deal.providerUrl, id, copy: "replica" } as const;
-  await Archive.use(async (archive) => {
+  return Archive.use(async (archive) => {
     await download(context, { source, terms, archive });
     const opened = await archive.open({ ...terms, key });
     const prefix = words.into ?? decoder.decode(opened.prefix);
@@ -72,12 +68,7 @@ export async function fetchReplica(context: Context, words: FetchWords): Promise
       return total;
     };
     const needs = `readwrite on "${plain(prefix)}"`;
-    const total = await onNode(context, { place: words, needs, work });
-    const done = dryRun ? "verified, and not restored (--dry-run)," : "verified and restored";
-    context.output.answer({
-      json: { id: Number(id), prefix, records: total, dryRun },
-      text: `${recordsText(total)} ${done} under "${plain(prefix)}"`,
-    });
+    return { prefix, records: await onNode(context, { place: words.place, needs, work }) };
   });
 }
 
@@ -124,7 +115,7 @@ async function check(restore: Restore): Promise<number> {
 }
 
 async function write(
-  { output }: Context,
+  { output }: CallContext,
   { connection, records, total }: Restore & { readonly total: number },
 ): Promise<void> {
   const writer = new RecordWriter(connection);

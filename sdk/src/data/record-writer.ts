@@ -1,16 +1,14 @@
 /** Writes the records of an import: over the bulk stream, or as transactions to a plain etcd. */
 import { concatBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import {
-  bulkMethods,
-  dataMethods,
-  hasStatus,
-  withRetries,
-  type Connection,
-} from "@pyralog/sdk/data";
 import { batchesOf, encodePuts } from "./batches.ts";
+import { bulkMethods } from "./bulk-methods.ts";
+import { dataMethods } from "./data-methods.ts";
 import type { FileRecord } from "./file-record.ts";
+import { hasStatus } from "./grpc.ts";
+import type { Connection } from "./on-node.ts";
 import { fetchBorders, fetchOwners, isAcrossPartitions } from "./partitions.ts";
+import { withRetries } from "./retry.ts";
 
 export interface Batch {
   readonly records: readonly FileRecord[];

@@ -1,0 +1,30 @@
+import type { Chain, FoundTx } from "#client";
+import type { CallContext } from "#context";
+import { Account, transact, type Sending, type Work } from "#tx";
+import { senderOf } from "./send-action.ts";
+
+/** Who takes a step that needs a secret, or goes on after its transaction: a user or a program. */
+export interface Caller<Found = FoundTx | undefined> {
+  readonly chain: Chain;
+  /** For messages. */
+  readonly name: string;
+  readonly bytes: Uint8Array;
+  readonly address: string;
+  secretKey(): Promise<Uint8Array>;
+  /** Returns undefined after a dry run. `doing` and `shown` are for a person's preview. */
+  send(
+    work: Work & { readonly doing?: readonly string[]; readonly shown?: string },
+  ): Promise<Found>;
+}
+
+export async function callerOf(context: CallContext, sending: Sending): Promise<Caller<FoundTx>> {
+  const address = await senderOf(context, sending);
+  return {
+    chain: await context.chain(),
+    name: address,
+    bytes: Account.bytesOf(sending.from),
+    address,
+    secretKey: () => Promise.resolve(Account.keyOf(sending.from).secretKey),
+    send: (work) => transact(context, { ...sending, ...work }),
+  };
+}

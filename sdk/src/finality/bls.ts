@@ -1,0 +1,1 @@
+export { nativeBls as bls } from "@pyralog/chain/crypto";
