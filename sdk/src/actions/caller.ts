@@ -1,5 +1,6 @@
+import { bytesFromBech32 } from "@pyralog/chain/crypto";
 import type { Chain, FoundTx } from "#client";
-import type { CallContext } from "#context";
+import { usage, type CallContext } from "#context";
 import { Account, transact, type Sending, type Work } from "#tx";
 import { senderOf } from "./send-action.ts";
 
@@ -22,9 +23,18 @@ export async function callerOf(context: CallContext, sending: Sending): Promise<
   return {
     chain: await context.chain(),
     name: address,
-    bytes: Account.bytesOf(sending.from),
+    bytes: bytesFromBech32(address).bytes,
     address,
-    secretKey: () => Promise.resolve(Account.keyOf(sending.from).secretKey),
+    secretKey() {
+      assertOwnBehalf(context);
+      return Promise.resolve(Account.keyOf(sending.from).secretKey);
+    },
     send: (work) => transact(context, { ...sending, ...work }),
   };
+}
+
+/** What a grantee encrypted with its own key, the granter could never read. */
+export function assertOwnBehalf({ options }: Pick<CallContext, "options">): void {
+  if (options.onBehalfOf === undefined) return;
+  throw usage("this step needs the account's own secret key; leave out --on-behalf-of");
 }

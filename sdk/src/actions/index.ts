@@ -1,7 +1,7 @@
 /** An action is what one transaction does. The CLI, the explorer and programs send the same ones. */
 export type { Sending, Work as Action } from "#tx";
 export { anyOf, attributeIn, coinOf, coinToWire } from "./action.ts";
-export { callerOf, type Caller } from "./caller.ts";
+export { callerOf, type Caller, assertOwnBehalf } from "./caller.ts";
 export { explainError, explainRefusal } from "./explain.ts";
 export { nativeCall, nativeCallWords } from "./native-calls.ts";
 export { addressOf, idOf, maxAmount, senderOf, type Id } from "./send-action.ts";

@@ -26,7 +26,7 @@ export async function signEthereum(
   draft: EthereumDraft,
   signer: EthereumSigner,
 ): Promise<Uint8Array> {
-  const { Signature, SigningKey, Transaction } = await import("ethers");
+  const { Signature, SigningKey, Transaction } = await import("./ethers-part.ts");
   const { to, gasPrice, data, ...rest } = draft;
   const { secretKey, crypto, entropy, sequence } = signer;
   const transaction = Transaction.from({

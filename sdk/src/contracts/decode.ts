@@ -55,7 +55,7 @@ export async function loadDecoder(abi: Abi = erc20Abi): Promise<Decoder> {
   return decoderOf(await interfaceFrom(abi));
 }
 
-function decoderOf(abi: Interface): Decoder {
+export function decoderOf(abi: Interface): Decoder {
   return {
     call: (data) => decodedOf(() => abi.parseTransaction({ data: hexText(data) })),
     event(log) {
@@ -84,7 +84,7 @@ function decodedOf(
 }
 
 /** Of an indexed string, list or struct, a log has only the hash. */
-function valueOf(type: ParamType, value: unknown): ContractValue {
+export function valueOf(type: ParamType, value: unknown): ContractValue {
   if (typeof value === "bigint" || typeof value === "boolean") return value;
   if (!Array.isArray(value)) return String(Reflect.get(Object(value), "hash") ?? value);
   const items: readonly unknown[] = Array.from(value);
@@ -97,6 +97,6 @@ function valueOf(type: ParamType, value: unknown): ContractValue {
     : Object.fromEntries(parts);
 }
 
-function hexText(bytes: Uint8Array): string {
+export function hexText(bytes: Uint8Array): string {
   return `0x${hexFromBytes(bytes)}`;
 }

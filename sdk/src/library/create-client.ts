@@ -1,6 +1,8 @@
 /** The library's client: as `pyralog tx send`, but without stored keys, settings or output. */
 import type { Action } from "#actions";
 import { fetchBalances, sendMessage, type Rpc } from "#client";
+import { contextOf, partyOf, type CallContext, type Prover } from "#context";
+import { assertAmount, pyr } from "#text";
 import {
   accountOf,
   assertAccount,
@@ -9,8 +11,6 @@ import {
   refuseLostRecipient,
   transact,
 } from "#tx";
-import { contextOf, partyOf, type CallContext, type Prover } from "#context";
-import { assertAmount, pyr } from "#text";
 import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import type { Client, Payment, Receipt } from "./types.ts";
 
@@ -43,6 +43,9 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       (await import("./private-contracts.ts")).openPrivateContracts(rpc),
     storage: async () => (await import("./storage.ts")).openStorage(rpc),
     finality: async (options) => (await import("#finality")).fetchFinality(rpc, options),
+    contracts: async () => (await import("#contracts")).openContracts(rpc),
+    rollupBalances: async (address, options) =>
+      (await import("./rollup.ts")).rollupBalances(address, { ...options, rpc }),
     wait: async (hash) => receiptOf(await findByHash(contextOf(rpc), hash)),
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc), request),

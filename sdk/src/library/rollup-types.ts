@@ -1,4 +1,5 @@
 /** The rollup's types of `pyralog-network/client`. Amounts are in apyr. */
+import type { Sending } from "#tx";
 import type { Commitment, CommitRequest, ProveRequest, RecordProof } from "./commitment-types.ts";
 
 export interface RollupOptions {
@@ -12,9 +13,11 @@ export interface RollupOptions {
   readonly timeoutSeconds?: number;
   /** Keeps a copy of the account tree, which can be rebuilt. Defaults to `~/.cache/pyralog`. */
   readonly cacheDirectory?: string;
+  /** Receives progress and warnings. */
+  readonly say?: (line: string) => void;
 }
 
-export interface RollupWait {
+export interface RollupWait extends Pick<Sending, "confirm"> {
   /** With `false`, the call returns once its request is accepted, which is not final. */
   readonly wait?: boolean;
 }
@@ -66,6 +69,10 @@ export interface RollupAccount {
       readonly queued: bigint;
     }[]
   >;
+  /** The most that `deposit` can take from the public account, and leave the fees. */
+  maxDeposit(): Promise<bigint>;
+  /** The most that `pay` or `withdraw` can take from the newest rollup, and leave the fees. */
+  maxPayment(): Promise<bigint>;
   deposit(amount: bigint, options?: RollupWait): Promise<RollupReceipt>;
   /** Pays any address but a contract's inside the rollup; it needs no rollup account yet. */
   pay(
@@ -75,7 +82,10 @@ export interface RollupAccount {
   /** Pays this account's public address, from the newest open rollup that holds the amount. */
   withdraw(amount: bigint, options?: RollupWait): Promise<RollupReceipt>;
   /** Publishes the Merkle root of a cluster's records under a prefix, read at one revision. */
-  commit(request: CommitRequest, options?: RollupWait): Promise<RollupReceipt & Commitment>;
+  commit(
+    request: CommitRequest,
+    options?: Pick<RollupWait, "wait">,
+  ): Promise<RollupReceipt & Commitment>;
   /** Proves a record that this account has committed to. It does not contact the cluster. */
   prove(request: ProveRequest): Promise<RecordProof>;
   /** The status of a payment or withdrawal. */
@@ -83,7 +93,7 @@ export interface RollupAccount {
   status(): Promise<RollupStatus>;
   /** Takes everything out of all rollups, without a sequencer. After `waiting`, call it again. */
   exit(
-    options?: RollupWait,
+    options?: Pick<RollupWait, "wait">,
   ): Promise<{ readonly status: "final" | "waiting"; readonly paid: bigint }>;
   /** Restores the account tree from chain data alone, and checks its root. */
   rebuild(): Promise<RollupStatus>;

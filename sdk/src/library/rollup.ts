@@ -2,28 +2,38 @@
 import { ChainError, hexFromBytes } from "@pyralog/chain/base";
 import type { Action } from "@pyralog/circuits/accounts";
 import type { Rpc } from "#client";
-import { cacheDirectoryOf } from "#platform";
-import { Account, hashFromText, publicKeyOf } from "#tx";
 import { contextOf, partyOf, refuseSecrets, type CallContext } from "#context";
+import { cacheDirectoryOf } from "#platform";
 import * as steps from "#rollup";
 import { assertAmount, pyr } from "#text";
+import { Account, hashFromText, publicKeyOf } from "#tx";
 import type { CommitRequest } from "./commitment-types.ts";
 import { commit, prove } from "./commitments.ts";
-import type { RollupAccount, RollupOptions, RollupReceipt, RollupStatus } from "./rollup-types.ts";
+import type {
+  RollupAccount,
+  RollupOptions,
+  RollupReceipt,
+  RollupStatus,
+  RollupWait,
+} from "./rollup-types.ts";
 
 export async function openRollup(
   account: Account,
   options: RollupOptions & { readonly rpc: Rpc },
 ): Promise<RollupAccount> {
   const contextFor = (wait = true): CallContext => rollupContext(options, wait);
-  const { address, secretKey } = Account.keyOf(account);
+  const address = Account.bytesOf(account);
   const chain = await contextFor().chain();
-  const owner = { chain, key: publicKeyOf(account), secretKey };
   const personIn = async (context: CallContext): Promise<steps.RollupPerson> => {
+    const owner = { chain, key: publicKeyOf(account), secretKey: Account.keyOf(account).secretKey };
     return { ...owner, rollup: await steps.FollowedRollup.open(context) };
   };
-  const send = async (context: CallContext, operation: Action): Promise<RollupReceipt> => {
-    return sendAs(context, { person: await personIn(context), operation });
+  const send = async (
+    operation: Action,
+    { wait, confirm }: RollupWait = {},
+  ): Promise<RollupReceipt> => {
+    const context = contextFor(wait);
+    return sendAs(context, { person: await personIn(context), operation, confirm });
   };
   return {
     async balance() {
@@ -31,21 +41,25 @@ export async function openRollup(
       return (await steps.holdingsOf(rollup, address)).balance;
     },
     balances: () => balancesOf(contextFor(), address),
-    async deposit(amount, { wait } = {}) {
+    maxDeposit: async () =>
+      steps.maxDeposit(contextFor(), { person: await personIn(contextFor()), from: account }),
+    maxPayment: async () => steps.maxOperation(contextFor(), await personIn(contextFor())),
+    async deposit(amount, { wait, confirm } = {}) {
       assertPositive(amount);
       const context = contextFor(wait);
-      return receiptOf(await steps.deposit(context, { person: await personIn(context), amount }));
+      return receiptOf(
+        await steps.deposit(context, { person: await personIn(context), amount, confirm }),
+      );
     },
-    async pay({ to, amount }, { wait } = {}) {
+    async pay({ to, amount }, sending) {
       assertPositive(amount);
-      const context = contextFor(wait);
-      const party = await partyOf(context, { address: to, prefix: chain.prefix });
-      await steps.refuseRollupRecipient(context, { to: party, chain });
-      return send(context, { kind: "transfer", recipient: party.address, amount });
+      const party = await partyOf(contextFor(), { address: to, prefix: chain.prefix });
+      await steps.refuseRollupRecipient(contextFor(), { to: party, chain });
+      return send({ kind: "transfer", recipient: party.address, amount }, sending);
     },
-    async withdraw(amount, { wait } = {}) {
+    async withdraw(amount, sending) {
       assertPositive(amount);
-      return send(contextFor(wait), { kind: "withdrawal", amount });
+      return send({ kind: "withdrawal", amount }, sending);
     },
     commit: (request, { wait } = {}) => commitAs(contextFor(wait), { personIn, request }),
     prove: (request) => prove(contextFor(), { ...request, address }),
@@ -63,18 +77,30 @@ export async function openRollup(
   };
 }
 
+export async function rollupBalances(
+  address: string,
+  options: RollupOptions & { readonly rpc: Rpc },
+): ReturnType<RollupAccount["balances"]> {
+  const context = rollupContext(options, true);
+  const { prefix } = await context.chain();
+  return balancesOf(context, (await partyOf(context, { address, prefix })).address);
+}
+
 async function sendAs(
   context: CallContext,
   {
     person: newest,
     operation,
-  }: { readonly person: steps.RollupPerson; readonly operation: Action },
+    confirm,
+  }: Pick<steps.OperationPlan, "person" | "operation" | "confirm">,
 ): Promise<RollupReceipt> {
   const person =
     operation.kind === "withdrawal"
       ? await steps.holderOf(context, { person: newest, amount: operation.amount })
       : newest;
-  return receiptOf(await steps.sendOperation(context, { person, operation, doing: [], shown: "" }));
+  return receiptOf(
+    await steps.sendOperation(context, { person, operation, confirm, doing: [], shown: "" }),
+  );
 }
 
 async function balancesOf(
@@ -105,6 +131,7 @@ function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boo
   if (fee !== undefined) assertAmount(fee);
   return contextOf(rpc, {
     cacheDirectory: cacheDirectoryOf(options.cacheDirectory),
+    say: options.say,
     flags: {
       wait: wait ? "block" : "pool",
       ...(id !== undefined && { rollup: String(id) }),

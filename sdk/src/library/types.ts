@@ -1,12 +1,13 @@
 import type { Id, Sending } from "#actions";
+import type { Contracts } from "#contracts";
 import type { FinalityOptions, FinalityProof } from "#finality";
 import type { Governance } from "#governance";
+import type { Grants } from "#grants";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
 import type { ShieldedHistory, ShieldedNote, ShieldedPayment } from "#shield";
 import type { PublishedTotal, VerifiedTotal, VerifyTotalOptions } from "#totals";
 import type { Account, Receipt } from "#tx";
-import type { Grants } from "#grants";
 import type { Bounties, PrivateContracts } from "./circuit-types.ts";
 import type { RecordProof, VerifiedRecord } from "./commitment-types.ts";
 import type { RollupAccount, RollupOptions } from "./rollup-types.ts";
@@ -32,6 +33,16 @@ export type { PublishedTotal, VerifiedTotal, VerifyTotalOptions };
 export type * from "./circuit-types.ts";
 export type { FinalityOptions, FinalityProof };
 export type * from "./storage-types.ts";
+export type {
+  Abi,
+  ContractEvent,
+  ContractReceipt,
+  Contracts,
+  ContractValue,
+  Decoded,
+  FunctionCall,
+  Token,
+} from "#contracts";
 export type * from "./commitment-types.ts";
 export type * from "./rollup-types.ts";
 
@@ -100,6 +111,7 @@ export interface Client {
   storage(): Promise<Storage>;
   /** Fetches and verifies a certificate that more than 2/3 of stake signed a header. */
   finality(options?: FinalityOptions): Promise<FinalityProof>;
+  contracts(): Promise<Contracts>;
   bounties(): Promise<Bounties>;
   privateContracts(): Promise<PrivateContracts>;
   /** Waits until a block holds the transaction, for a minute at most. */
@@ -115,6 +127,8 @@ export interface Client {
   waitAcross(hash: string): Promise<AcrossOutcome>;
   /** Permissions and fee allowances between accounts. */
   grants(): Promise<Grants>;
+  /** The balances of any address in the rollups, from chain data. It needs no key. */
+  rollupBalances(address: string, options?: RollupOptions): ReturnType<RollupAccount["balances"]>;
   /** Opens the account in the rollup, the same one that `pyralog rollup` uses. */
   rollup(account: Account, options?: RollupOptions): Promise<RollupAccount>;
   /** Checks a record's proof against the chain alone. A false one is `RECORD_PROOF_FALSE`. */

@@ -1,9 +1,11 @@
 /** A deposit goes into the chain's queue, and from there into a batch. */
+import type { Any } from "@pyralog/chain/codec";
 import { bytesFromField } from "@pyralog/circuits/notes";
 import { depositWire } from "@pyralog/circuits/rollup-wires";
-import { anyOf } from "#actions";
+import { anyOf, coinOf, maxAmount, type Action } from "#actions";
 import { ClientError, type FoundTx } from "#client";
 import { CommandError, type CallContext } from "#context";
+import { assertConfirmed, type Confirming, type Sending } from "#tx";
 import { agree, draftMessage, ownerOf, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { textOf } from "./coins.ts";
 import { draftFromBalance } from "./from-balance.ts";
@@ -14,7 +16,11 @@ import { Waiting } from "./waiting.ts";
 
 export async function deposit(
   context: CallContext,
-  { person, amount }: { readonly person: RollupPerson; readonly amount: bigint },
+  {
+    person,
+    amount,
+    confirm,
+  }: Confirming & { readonly person: RollupPerson; readonly amount: bigint },
 ): Promise<Sent> {
   const [waiting, sequencer] = [
     new Waiting(context),
@@ -27,6 +33,7 @@ export async function deposit(
   if (!(await agree(context, [...drafted.preview, ...(problem === "" ? [] : [warning])]))) {
     return { status: "dry-run", hash: "", fee, gasUsed: drafted.drafted.gasSimulated };
   }
+  await assertConfirmed({ confirm }, publicFeesOf({ ...drafted, fee }));
   const sending = await sendMessage(context, drafted);
   const { hash } = sending;
   if (!waiting.isWanted) return { status: "accepted", hash, fee };
@@ -34,6 +41,42 @@ export async function deposit(
   context.output.say(`accepted: queued on the chain at height ${found.height}; not final yet`);
   const sent: Sent = { status: "accepted", hash, fee, gasUsed: found.gasUsed };
   return awaitEntry(context, { person, sent, index: queueIndexIn(found), waiting, sequencer });
+}
+
+/** What the public account pays for a deposit besides the amount. */
+export function publicFeesOf({
+  drafted,
+  fee,
+  owed,
+}: DraftedMessage & { readonly fee: bigint }): bigint {
+  return owed === undefined ? fee + (drafted.draft.fee[0]?.amount ?? 0n) : 0n;
+}
+
+export async function maxDeposit(
+  context: CallContext,
+  { person, from }: Pick<Sending, "from"> & { readonly person: RollupPerson },
+): Promise<bigint> {
+  const fee = BigInt((await person.rollup.params()).queueFee);
+  const actionOf = (amount: bigint): Action => {
+    const messages = [depositMessage(context, { person, amount, fee })];
+    return { messages, spent: [coinOf(amount + fee, person.chain)] };
+  };
+  const most = await maxAmount(context, { from, actionOf });
+  return most > fee ? most - fee : 0n;
+}
+
+function depositMessage(
+  context: CallContext,
+  of: { readonly person: RollupPerson; readonly amount: bigint; readonly fee: bigint },
+): Any {
+  const { person, amount, fee } = of;
+  return anyOf(depositWire, {
+    owner: ownerOf(context, person),
+    rollupId: person.rollup.id,
+    amount: String(amount),
+    keyHash: bytesFromField(signingKeysOf(person).keyHash),
+    feeMax: String(fee),
+  });
 }
 
 /** A deposit also registers the signing key; one of zero does only that. */
@@ -45,13 +88,7 @@ export async function draftDeposit(
   rollup.assertOpen();
   const fee = BigInt((await rollup.params()).queueFee);
   const keyHash = bytesFromField(signingKeysOf(person).keyHash);
-  const message = anyOf(depositWire, {
-    owner: ownerOf(context, person),
-    rollupId: rollup.id,
-    amount: String(amount),
-    keyHash,
-    feeMax: String(fee),
-  });
+  const message = depositMessage(context, { person, amount, fee });
   const doing = [
     amount === 0n
       ? `registers a signing key in rollup ${rollup.id}`

@@ -2,11 +2,11 @@
 import { feeEnd, signIntent, type Action, type SignedIntent } from "@pyralog/circuits/accounts";
 import { operationHashOf, withQueue } from "@pyralog/circuits/rollup-reader";
 import { CommandError, usage, type CallContext } from "#context";
-import { partyText, refuseGranters } from "#tx";
+import { assertConfirmed, partyText, refuseGranters, type Confirming } from "#tx";
 import { awaitOperation, refusedBySequencer } from "./await-operation.ts";
 import { agree, sendMessage, type DraftedMessage } from "./chain-message.ts";
 import { amountIn, textOf } from "./coins.ts";
-import { draftDeposit } from "./deposit.ts";
+import { draftDeposit, publicFeesOf } from "./deposit.ts";
 import { holdingsOf, olderHoldings, olderText, type Holdings } from "./holdings.ts";
 import { withNonceLock } from "./nonce-lock.ts";
 import { signingKeysOf, type RollupPerson } from "./person.ts";
@@ -14,7 +14,7 @@ import { notFinal, type Sent } from "./sent.ts";
 import { SequencerClient, unlessMissing, type SequencerStatus } from "./sequencer-client.ts";
 import { Waiting } from "./waiting.ts";
 
-export interface OperationPlan {
+export interface OperationPlan extends Confirming {
   readonly person: RollupPerson;
   readonly operation: Action;
   readonly doing: readonly string[];
@@ -65,16 +65,39 @@ export async function sendOperation(context: CallContext, plan: OperationPlan): 
     ...(status.problem === "" ? [] : [`warning: ${status.problem}`]),
   ];
   if (!(await agree(context, preview))) return { status: "dry-run", hash: "", fee };
+  await assertConfirmed(plan, fee + (registration === undefined ? 0n : publicFeesOf(registration)));
   plan.confirmed?.();
   if (registration !== undefined) await register(context, { ...sending, registration });
   return submit(context, sending);
+}
+
+/** The balance, pending operations counted, less every fee that the next operation takes. */
+export async function maxOperation(context: CallContext, person: RollupPerson): Promise<bigint> {
+  const sequencer = new SequencerClient(context, person.rollup.id);
+  const quoted = feeOf(context, { person, status: await sequencer.status() });
+  try {
+    const { fee } = await withKey(context, {
+      person,
+      operation: { kind: "withdrawal", amount: 0n },
+      doing: [],
+      shown: "",
+      sequencer,
+      waiting: new Waiting(context),
+      older: () => Promise.resolve([]),
+      fee: quoted,
+    });
+    return (await sequencer.account(person.key.address)).balance - fee;
+  } catch (error) {
+    if (error instanceof CommandError && error.code === "FUNDS_INSUFFICIENT") return 0n;
+    throw error;
+  }
 }
 
 /** Drafts the key's registration if needed, and adds to the fee what the balance pays for it. */
 async function withKey(
   context: CallContext,
   quoted: Sending,
-): Promise<Sending & { readonly registration?: DraftedMessage }> {
+): Promise<Sending & { readonly registration?: DraftedMessage & { readonly fee: bigint } }> {
   const { person } = quoted;
   const { rollup, key } = person;
   const withDebt = { ...quoted, fee: quoted.fee + (await feesOwed(quoted)) };

@@ -35,4 +35,6 @@ export {
   transact,
   type Receipt,
   type Sending,
+  assertConfirmed,
+  type Confirming,
 } from "./transact.ts";

@@ -1,12 +1,12 @@
 /** Signs messages with a program's account, sends them, and waits for their block. */
 import { ChainError } from "@pyralog/chain/base";
 import { ClientError, waitForTx, type FoundTx } from "#client";
-import { draftTx } from "./draft-tx.ts";
-import { hashFromText } from "./hash-from-text.ts";
-import { sendSigned, type SentTx } from "./send-signed.ts";
 import { refuseSecrets, type CallContext } from "#context";
 import { loadCrypto, type StoredKey } from "#keys";
 import { Account, type Prepared, type Work } from "./account.ts";
+import { draftTx } from "./draft-tx.ts";
+import { hashFromText } from "./hash-from-text.ts";
+import { sendSigned, type SentTx } from "./send-signed.ts";
 
 /** A transaction that is in a block. */
 export interface Receipt {
@@ -14,12 +14,16 @@ export interface Receipt {
   readonly height: number;
 }
 
+export type Confirming = Pick<Sending, "confirm">;
+
 export interface Sending {
   readonly from: Account;
   /** Public and permanent. */
   readonly memo?: string;
   /** Gets the highest fee before anything is signed. `false` ends the call: `REFUSED_BY_USER`. */
-  readonly confirm?: (preview: { readonly fee: bigint }) => boolean | Promise<boolean>;
+  readonly confirm?:
+    | ((preview: { readonly fee: bigint }) => boolean | Promise<boolean>)
+    | undefined;
   /** The account whose allowance pays the fee. */
   readonly feeGranter?: string;
   /** The account that acts, under its grant to `from`. */
@@ -38,7 +42,12 @@ export function assertAccount(account: unknown): void {
 /** @throws ChainError `NOT_FINAL` if it may still take effect; after any other code it did not */
 export async function transact(context: CallContext, work: Work & Sending): Promise<FoundTx> {
   const { fee, send } = await prepare(context, work);
-  if ((await work.confirm?.({ fee: fee[0]?.amount ?? 0n })) !== false) return send();
+  await assertConfirmed(work, fee[0]?.amount ?? 0n);
+  return send();
+}
+
+export async function assertConfirmed({ confirm }: Confirming, fee: bigint): Promise<void> {
+  if ((await confirm?.({ fee })) !== false) return;
   throw new ChainError({ code: "REFUSED_BY_USER", message: "nothing was signed or sent" });
 }
 

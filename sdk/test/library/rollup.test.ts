@@ -23,8 +23,40 @@ describe("the rollup in pyralog-network/client", () => {
         [2, 0n],
         [1, 70n],
       ]);
+      assert.deepEqual(
+        await client.rollupBalances(account.address, { cacheDirectory }),
+        await rollup.balances(),
+      );
       const to = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
       await assert.rejects(rollup.pay({ to, amount: 1n }), { code: "RECIPIENT_CANNOT_PAY" });
+    } finally {
+      await node.stopSequencer();
+      rmSync(cacheDirectory, { recursive: true });
+    }
+  });
+
+  it("lets a payee without public coins take the maximum, at the fee that was confirmed", async () => {
+    const cacheDirectory = mkdtempSync(join(tmpdir(), "pyralog-cache-"));
+    const phrase = createPhrase();
+    const [rich, payee] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
+    const node = new RollupChain([rich.address]);
+    await node.startSequencer({ operationFee: 5n });
+    try {
+      const client = await createClient(node);
+      const paying = await client.rollup(rich, { cacheDirectory });
+      const most = await paying.maxDeposit();
+      await assert.rejects(paying.deposit(most, { confirm: () => false }), {
+        code: "REFUSED_BY_USER",
+      });
+      await paying.deposit(most);
+      assert.ok((await client.balance(rich.address)) < 10n ** 15n);
+      const paid = await paying.maxPayment();
+      await paying.pay({ to: payee.address, amount: paid });
+      const own = await client.rollup(payee, { cacheDirectory });
+      const [amount, fees] = [await own.maxPayment(), [0n]];
+      await own.withdraw(amount, { confirm: ({ fee }) => fees.push(fee) > 0 });
+      assert.deepEqual([await client.balance(payee.address), fees[1]], [amount, paid - amount]);
+      assert.deepEqual([await paying.balance(), await own.maxPayment()], [0n, 0n]);
     } finally {
       await node.stopSequencer();
       rmSync(cacheDirectory, { recursive: true });

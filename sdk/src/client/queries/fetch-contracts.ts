@@ -53,7 +53,7 @@ export async function fetchContractTerms(rpc: Rpc, height: bigint): Promise<Cont
   const [{ chainId, blockGas }, { rlp }, { decodeRlp, hexlify }] = await Promise.all([
     queryApp(rpc, { path: queryPath("Params"), method: Params, request: {} }),
     queryApp(rpc, { path: queryPath("Header"), method: Header, request }),
-    import("ethers"),
+    import("../ethers-part.ts"),
   ]);
   const fields = decodeRlp(hexlify(rlp));
   const baseFee = defined(fields[baseFeeField], "a header names its base fee");

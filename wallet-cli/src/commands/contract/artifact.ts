@@ -2,9 +2,9 @@
 import { existsSync, statSync } from "node:fs";
 import { basename } from "node:path";
 import type { Interface } from "ethers";
-import { bytesFromHex } from "@pyralog/chain/base";
-import { readTextFile } from "@pyralog/sdk/files";
 import { usage } from "@pyralog/sdk/context";
+import { bytecodeFrom, interfaceFrom } from "@pyralog/sdk/contracts";
+import { readTextFile } from "@pyralog/sdk/files";
 
 export interface Artifact {
   readonly name: string;
@@ -56,29 +56,6 @@ function jsonFrom(text: string, path: string): unknown {
     return JSON.parse(text);
   } catch {
     throw usage(`${path} is no JSON`);
-  }
-}
-
-function bytecodeFrom(text: string, path: string): Uint8Array {
-  const digits = text.replaceAll(/\s/g, "").replace(/^0x/i, "");
-  if (/__\$?\w+\$?__/.test(digits)) {
-    throw usage(`${path} needs libraries: deploy them first, and link it with your compiler`);
-  }
-  if (digits === "") throw usage(`${path} has no code: an interface cannot be deployed`);
-  if (/^(?:[0-9a-f]{2})+$/i.test(digits)) return bytesFromHex(digits.toLowerCase());
-  throw usage(`${path} holds no bytecode: hexadecimal digits, or a compiled contract's JSON`);
-}
-
-async function interfaceFrom(abi: unknown, path: string): Promise<Interface> {
-  if (!Array.isArray(abi)) throw usage(`${path} has no "abi": name a compiled contract`);
-  const { Fragment, Interface: Spoken } = await import("ethers");
-  const entries: readonly unknown[] = abi;
-  try {
-    // Parse each entry: given the whole list, ethers skips bad entries and warns on stdout.
-    return new Spoken(entries.map((entry) => Fragment.from(entry)));
-  } catch (cause) {
-    if (!(cause instanceof Error)) throw cause;
-    throw usage(`the "abi" of ${path} cannot be read: ${cause.message.slice(0, 100)}`);
   }
 }
 

@@ -1,13 +1,18 @@
 /** `pyralog contract call`: a read-only contract call. */
 import { bytesFromHex, hexFromBytes } from "@pyralog/chain/base";
 import type { Json } from "@pyralog/chain/types";
-import { callContract, fetchContract, type ContractCall } from "@pyralog/sdk/client";
+import type { ContractCall } from "@pyralog/sdk/client";
+import { usage } from "@pyralog/sdk/context";
+import {
+  assertContract,
+  jsonFromValue,
+  readContract,
+  textFromValue,
+  valuesFromTexts,
+} from "@pyralog/sdk/contracts";
 import { hexFromAddress, type Result } from "@pyralog/sdk/text";
-import { CommandError, usage } from "@pyralog/sdk/context";
 import type { Context, Party } from "../context.ts";
 import { functionCalled, type Spoken } from "./function.ts";
-import { reasonOf } from "./reason.ts";
-import { jsonFromValue, textFromValue, valuesFromTexts } from "./values.ts";
 
 export interface Asked {
   /** An address, or a key's name. */
@@ -23,12 +28,8 @@ export async function askContract(context: Context, asked: Asked): Promise<void>
   const { prefix } = await context.chain();
   const { data, contract } = await encodeCall(context, { ...asked, spoken, prefix });
   const call: ContractCall = { from: askerOf(context), to: contract.address, data, value: 0n };
-  const answer = await callContract(context.rpc, call);
-  if (answer.error !== "") {
-    const message = `the contract does not answer: ${await reasonOf(answer, spoken.abi)}`;
-    throw new CommandError({ code: "CALL_FAILED", message });
-  }
-  context.output.answer(resultFrom(answer.returned, spoken));
+  const returned = await readContract(context.rpc, { call, spoken: spoken.abi });
+  context.output.answer(resultFrom(returned, spoken));
 }
 
 /** @throws CommandError `USAGE`, `CONTRACT_UNKNOWN` */
@@ -42,19 +43,9 @@ export async function encodeCall(
   const spell = (text: string): string => hexFromAddress(context.party(text, prefix).address);
   const of = fragment.format("sighash");
   const values = [...valuesFromTexts(fragment.inputs, { texts, spell, of })];
-  await assertContract(context, contract.address);
+  await assertContract(context.rpc, contract.address);
   const data = bytesFromHex(abi.encodeFunctionData(fragment, values).slice(2));
   return { contract, data, values };
-}
-
-async function assertContract({ rpc }: Context, bytes: Uint8Array): Promise<void> {
-  // Precompiles and native contracts occupy the lowest addresses and have no code.
-  if (bytes.subarray(0, 18).every((byte) => byte === 0)) return;
-  const { code } = await fetchContract(rpc, bytes);
-  if (code.length > 0) return;
-  const address = hexFromAddress(bytes);
-  const message = `there is no contract at ${address} on this chain; look at its address again`;
-  throw new CommandError({ code: "CONTRACT_UNKNOWN", message, facts: { address } });
 }
 
 /** The default signer, if known, since a call's result may depend on the caller. */

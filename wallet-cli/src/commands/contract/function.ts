@@ -1,6 +1,7 @@
 /** Resolves a function by its name in an ABI, or by its full signature. */
 import type { FunctionFragment, Interface } from "ethers";
 import { usage } from "@pyralog/sdk/context";
+import { findFunction } from "@pyralog/sdk/contracts";
 import { abiFromFile } from "./artifact.ts";
 
 export interface Spoken {
@@ -10,28 +11,11 @@ export interface Spoken {
   readonly isWhole: boolean;
 }
 
-const listedMax = 16;
-
 /** @throws CommandError `USAGE` */
 export async function functionCalled(text: string, abiFile: string | undefined): Promise<Spoken> {
   if (abiFile === undefined) return fromSignature(text);
   const abi = await abiFromFile(abiFile);
-  const all = abi.fragments.flatMap((each) => (isFunction(each) ? [each] : []));
-  const wanted = text.replaceAll(/\s/g, "");
-  const found = all.filter((each) => each.name === wanted || each.format("sighash") === wanted);
-  const [fragment] = found;
-  if (fragment !== undefined && found.length === 1) return { abi, fragment, isWhole: true };
-  const names = (found.length === 0 ? all : found).map((each) => each.format("sighash"));
-  const list = names.slice(0, listedMax).join(", ");
-  throw usage(
-    found.length === 0
-      ? `${abiFile} has no function ${text.slice(0, 80)}; it has ${list === "" ? "none" : list}`
-      : `there are several functions ${text}; write one of ${list}`,
-  );
-}
-
-function isFunction(fragment: Interface["fragments"][number]): fragment is FunctionFragment {
-  return fragment.type === "function";
+  return { abi, fragment: findFunction(abi, { text, place: abiFile }), isWhole: true };
 }
 
 async function fromSignature(text: string): Promise<Spoken> {

@@ -4,17 +4,23 @@ import { bytesFromHex, concatBytes, emptyBytes, hexFromBytes } from "@pyralog/ch
 import type { JsonObject } from "@pyralog/chain/types";
 import { ethereumResultWire, type EthereumLog } from "@pyralog/contracts/wires";
 import type { Chain, FoundTx } from "@pyralog/sdk/client";
-import { bothFromAmount, hexFromAddress, plain } from "@pyralog/sdk/text";
 import { usage } from "@pyralog/sdk/context";
+import {
+  hexText,
+  jsonFromValue,
+  namedText,
+  textFromValue,
+  valuesFromTexts,
+} from "@pyralog/sdk/contracts";
+import { bothFromAmount, hexFromAddress, plain } from "@pyralog/sdk/text";
+import { partyText } from "@pyralog/sdk/tx";
 import type { Context } from "../context.ts";
 import { actorOf } from "../tx/act.ts";
-import { partyText } from "@pyralog/sdk/tx";
 import { answerFromFound, lineFromFound } from "../tx/tx-answer.ts";
 import { abiFromFile, artifactFromFile } from "./artifact.ts";
 import { encodeCall, type Asked } from "./call.ts";
 import { functionCalled } from "./function.ts";
 import { submitEthereum, valueFrom } from "./submit-ethereum.ts";
-import { jsonFromValue, namedText, textFromValue, valuesFromTexts } from "./values.ts";
 
 interface Paying {
   /** Coins sent with the call, such as `1.5pyr`. */
@@ -145,8 +151,4 @@ function eventOf(log: EthereumLog, abi: Interface | undefined): Told {
     if (!(cause instanceof Error)) throw cause;
     return unnamed;
   }
-}
-
-function hexText(bytes: Uint8Array): string {
-  return `0x${hexFromBytes(bytes)}`;
 }

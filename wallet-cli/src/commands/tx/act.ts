@@ -1,12 +1,12 @@
 /** Sends any messages as the key of `--from`: preview, confirm, sign, and wait for the block. */
 import type { Any } from "@pyralog/chain/codec";
-import type { Caller } from "@pyralog/sdk/actions";
+import { assertOwnBehalf, type Caller } from "@pyralog/sdk/actions";
 import type { Chain, Coin, FoundTx } from "@pyralog/sdk/client";
 import { bothFromAmount } from "@pyralog/sdk/text";
+import { draftTx, previewOf } from "@pyralog/sdk/tx";
 import { wordsOf } from "@pyralog/sdk/words";
 import type { Context } from "../context.ts";
 import { haltWarning, type StakeChange } from "../stake/halt-warning.ts";
-import { draftTx, previewOf } from "@pyralog/sdk/tx";
 import { submitTx, type Submission } from "./submit-tx.ts";
 
 export interface Actor {
@@ -31,7 +31,10 @@ export async function userOf(context: Context): Promise<Caller> {
   const actor = await actorOf(context);
   return {
     ...actor,
-    secretKey: async () => (await context.unlock(actor.name)).secretKey,
+    async secretKey() {
+      assertOwnBehalf(context);
+      return (await context.unlock(actor.name)).secretKey;
+    },
     send: (work) => act(context, { actor, ...work, isAnsweredLater: true }),
   };
 }

@@ -3,9 +3,9 @@ import type { Interface } from "ethers";
 import { hexFromBytes } from "@pyralog/chain/base";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
 import type { FoundTx } from "@pyralog/sdk/client";
+import { reasonOf } from "@pyralog/sdk/contracts";
 import { isEthereum } from "@pyralog/sdk/history";
 import { hexFromAddress, type Amount } from "@pyralog/sdk/text";
-import { reasonOf } from "../contract/reason.ts";
 
 /** Returns other transactions unchanged. The ABI decodes the contract's custom errors. */
 export async function inOwnTerms(found: FoundTx, spoken?: Interface): Promise<FoundTx> {

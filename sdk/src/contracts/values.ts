@@ -1,7 +1,7 @@
 import type { Fragment, ParamType, Result } from "ethers";
 import type { Json } from "@pyralog/chain/types";
-import { plain } from "@pyralog/sdk/text";
-import { usage } from "@pyralog/sdk/context";
+import { usage } from "#context";
+import { plain } from "#text";
 
 /** Converts an address in any accepted form to `0x…`. */
 type Spell = (text: string) => string;

@@ -3,11 +3,7 @@ import assert from "node:assert/strict";
 import { AbiCoder, ParamType } from "ethers";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import {
-  jsonFromValue,
-  textFromValue,
-  valuesFromTexts,
-} from "../../src/commands/contract/values.ts";
+import { jsonFromValue, textFromValue, valuesFromTexts } from "../../src/contracts/values.ts";
 
 const coder = AbiCoder.defaultAbiCoder();
 const [one, two] = [`0x${"11".repeat(20)}`, `0x${"22".repeat(20)}`];

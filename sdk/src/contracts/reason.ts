@@ -1,7 +1,7 @@
 /** Explains a contract failure: custom errors through the ABI, Solidity panics by their code. */
 import type { Interface } from "ethers";
 import { hexFromBytes } from "@pyralog/chain/base";
-import { plain } from "@pyralog/sdk/text";
+import { plain } from "#text";
 import { namedText } from "./values.ts";
 
 /** Solidity's `Panic(uint256)`. */
@@ -26,7 +26,7 @@ export interface Failure {
 
 export async function reasonOf({ error, returned }: Failure, spoken?: Interface): Promise<string> {
   if (returned.length === 0 || !error.startsWith("execution reverted")) return error;
-  const { Interface: Spoken } = await import("ethers");
+  const { Interface: Spoken } = await import("./abi-coder.ts");
   return `${error}: ${plain(wordsOf(returned, spoken ?? new Spoken([])))}`;
 }
 
