@@ -1,13 +1,7 @@
 /** Verifies a BLS finality certificate, against the checkpoint that a verified header proves. */
-import { bls12_381 } from "@noble/curves/bls12-381.js";
-import { bigEndian, concatBytes } from "@pyralog/chain/base";
-import {
-  checkpointWires,
-  createNobleVerifier,
-  verifyAgainstCheckpoint,
-  type Certificate,
-} from "@pyralog/chain/finality";
-import { queryApp } from "@pyralog/sdk/client";
+import { bigEndian, ChainError, concatBytes } from "@pyralog/chain/base";
+import { checkpointWires, type Certificate } from "@pyralog/chain/finality";
+import * as finality from "@pyralog/sdk/finality";
 import { sleep } from "../site.ts";
 import { chain, rpc } from "./head.ts";
 import { Mismatch, provedValue, verdictOf, verified, type Verdict } from "./verify.ts";
@@ -16,12 +10,9 @@ const checkpointsByte = 2;
 
 /** Height 0 is the newest. Rejects with the node's reason if it has none. */
 export async function fetchCertificate(height: bigint): Promise<Certificate> {
-  const { certificate } = await queryApp(rpc(), {
-    path: "/pyralog.checkpoints.v1.Query/Certificate",
-    method: checkpointWires.queryWires.Certificate,
-    request: { height },
-  });
-  return certificate;
+  const found = await finality.fetchCertificate(rpc(), height);
+  if (typeof found === "string") throw new Error(found);
+  return found;
 }
 
 export function checkCertificate(certificate: Certificate): Promise<Verdict> {
@@ -35,9 +26,12 @@ export function checkCertificate(certificate: Certificate): Promise<Verdict> {
     const checkpoint = checkpointWires.checkpointWire.decode(value);
     // The pairing check blocks the page briefly, so let it render first.
     await sleep(0);
-    const terms = { bls: createNobleVerifier(bls12_381), chainId: chain().chainId, checkpoint };
-    const result = verifyAgainstCheckpoint(certificate, terms);
-    if (result.kind === "refused") throw new Mismatch(`Refused: ${result.error.message}.`);
+    try {
+      const trust = { source: "light-client", chainId: chain().chainId, checkpoint } as const;
+      finality.checkCertificate(certificate, trust);
+    } catch (error) {
+      throw error instanceof ChainError ? new Mismatch(`Refused: ${error.message}.`) : error;
+    }
     return "The aggregate signature is valid, and its signer set";
   });
 }

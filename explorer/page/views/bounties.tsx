@@ -1,12 +1,12 @@
 /** Bounties for proofs of registered circuits. */
 import {
   proverSignal,
-  queryWires,
   type Part,
   type RegisteredCircuit,
   type Request,
 } from "@pyralog/circuits/compute-wires";
-import { fetchBountyPage, queryApp } from "@pyralog/sdk/client";
+import { fetchCircuit, fetchRequest } from "@pyralog/sdk/circuits";
+import { fetchBountyPage } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
@@ -28,7 +28,6 @@ import { outsideLink } from "../parts/outside-link.ts";
 import { PagedTable } from "../parts/paged.tsx";
 import { href, idIn } from "../route.ts";
 
-const path = (method: string): string => `/pyralog.compute.v1.Query/${method}`;
 /** A registered circuit never changes. */
 const circuits = new Map<bigint, Promise<RegisteredCircuit>>();
 
@@ -89,8 +88,7 @@ function List(): VNode {
 function One({ id }: { id: bigint }): VNode {
   const loaded = useLoad(
     async () => {
-      const query = { path: path("Request"), method: queryWires.Request, request: { id } };
-      const found = await queryApp(rpc(), query);
+      const found = await fetchRequest(rpc(), id);
       return { ...found, registered: await circuitOf(found.request.circuitId) };
     },
     { version: `${slowHeight.value} ${txHeight.value}` },
@@ -201,8 +199,7 @@ function CircuitName({ id }: { id: bigint }): VNode {
 }
 
 function circuitOf(id: bigint): Promise<RegisteredCircuit> {
-  const query = { path: path("Circuit"), method: queryWires.Circuit, request: { id } };
-  const found = circuits.get(id) ?? queryApp(rpc(), query).then(({ circuit }) => circuit);
+  const found = circuits.get(id) ?? fetchCircuit(rpc(), id);
   circuits.set(id, found);
   found.catch(() => circuits.delete(id));
   return found;

@@ -24,9 +24,9 @@ export function CertificateCard(): VNode {
       {value === undefined && error === undefined && <Loading />}
       {value === undefined && error !== undefined && (
         <Empty>
-          {error.startsWith("unknown query path")
+          {error.includes("has no checkpoints")
             ? "This chain has no checkpoints yet. They begin with an upgrade."
-            : `No certificate: ${error.replace(/^rpc error: code = \w+ desc = (.*): [a-z ]+$/, "$1")}.`}
+            : `No certificate: ${error}.`}
         </Empty>
       )}
       {value !== undefined && <Summary certificate={value} />}

@@ -1,7 +1,8 @@
 /** Storage deals: backups that another cluster is paid for while it passes audits. */
 import { hexFromBytes } from "@pyralog/chain/base";
 import { hasDealEnded, storageReplica, storageWires } from "@pyralog/chain/modules";
-import { fetchDealPage, queryApp } from "@pyralog/sdk/client";
+import { fetchDealPage } from "@pyralog/sdk/client";
+import { fetchDeal } from "@pyralog/sdk/storage";
 import type { VNode } from "preact";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
 import { byteSize, count, counted, duration, named, tokens } from "../format.ts";
@@ -83,8 +84,7 @@ export function View({ argument }: { argument: string }): VNode {
 }
 
 function One({ id }: { id: bigint }): VNode {
-  const query = { path: "/pyralog.storage.v1.Query/Deal", method: storageWires.queryWires.Deal };
-  const loaded = useLoad(async () => (await queryApp(rpc(), { ...query, request: { id } })).deal, {
+  const loaded = useLoad(() => fetchDeal(rpc(), id), {
     version: `${slowHeight.value} ${txHeight.value}`,
   });
   return (

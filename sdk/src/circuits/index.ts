@@ -25,7 +25,14 @@ export {
   requestAction,
   registerAction,
 } from "./bounties.ts";
-export { fetchCircuit, fetchRequests, fetchCircuits, fetchRegisterFee, ask } from "./queries.ts";
+export {
+  fetchCircuit,
+  fetchRequest,
+  fetchRequests,
+  fetchCircuits,
+  fetchRegisterFee,
+  ask,
+} from "./queries.ts";
 export {
   agreeingParts,
   inputFor,

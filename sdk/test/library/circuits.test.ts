@@ -20,6 +20,11 @@ const proof = {
 };
 const at = (input: Input, name: string) => input[name]?.[0] ?? assert.fail(name);
 
+const prove = (input: Input) => {
+  const [n, prover] = [at(input, "n"), at(input, "prover")];
+  return Promise.resolve({ proof, publicSignals: [2n * n, n, prover].map(String) });
+};
+
 describe("the circuits of pyralog-network/client", () => {
   let holder: Holder;
   let bounties: Bounties;
@@ -41,10 +46,6 @@ describe("the circuits of pyralog-network/client", () => {
     const circuitId = await register({ outputs: ["twice"], inputs: ["n", "prover"] });
     const terms = { circuitId, parts: [{ n: 3n }, { n: 4 }], bounty: 101n, seconds: 600 };
     const { id } = await bounties.offer({ from: alice, ...terms });
-    const prove = (input: Input) => {
-      const [n, prover] = [at(input, "n"), at(input, "prover")];
-      return Promise.resolve({ proof, publicSignals: [2n * n, n, prover].map(String) });
-    };
     const { part, earned, outputs } = await bounties.fulfil({
       from,
       id,

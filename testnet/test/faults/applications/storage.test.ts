@@ -1,12 +1,14 @@
 /** Storage deals by the wallet alone, on real processes. */
 import assert from "node:assert/strict";
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, before, describe, it } from "mocha";
 import { Etcd3 } from "etcd3";
 import { dealStatusName, storageWires } from "@pyralog/chain/modules";
 import { createRpc, queryApp } from "@pyralog/sdk/client";
+import { connect } from "../../../../sdk/src/library/client.ts";
+import { accountFromPhrase } from "../../../../sdk/src/library/keys.ts";
 import { aHome, removeHome, startLocalNetwork } from "../../e2e/a-local-network.ts";
 
 const done = ({ status, stdout, stderr }) => {
@@ -99,5 +101,36 @@ describe("a backup with two providers", function () {
     assert.equal(done(storage("clean", "--from", "op2", "--endpoint", endpoint(2))).deleted, 0);
     done(storage("clean", "--from", "op1", "--endpoint", endpoint(1)));
     assert.equal(await clients[1].getAll().prefix("/pyralog-storage/").count(), 0);
+  });
+
+  it("lets a program offer, accept and restore a deal, and prove its block final", async () => {
+    const keys = JSON.parse(readFileSync(join(network.home, "accounts.json"), "utf8"));
+    const account = (wanted) =>
+      accountFromPhrase(keys.find(({ name }) => name === wanted).mnemonic);
+    const client = await connect(network.rpc(0));
+    const deals = await client.storage();
+    const owner = { from: await account("bob"), endpoint: endpoint(0) };
+    const terms = { prefix: "/orders/29", provider: "c1", pay: 10n ** 18n, seconds: 600 };
+    const { id, records: offered } = await deals.offer({ ...owner, ...terms });
+    await deals.accept({
+      from: await account("op1"),
+      endpoint: endpoint(1),
+      url: network.rpc(1),
+      id,
+    });
+    assert.deepEqual(await deals.restore({ ...owner, id, into: "/copy/" }), {
+      prefix: "/copy/",
+      records: offered,
+    });
+    assert.deepEqual([offered, (await deals.deal(id)).status], [11, "active"]);
+    assert.ok((await deals.clean(owner)) > 0);
+    const { height, signersHash, trusted } = await client.finality({ wait: true });
+    assert.deepEqual(
+      [trusted, (await client.finality({ height, signersHash })).trusted],
+      [false, true],
+    );
+    await assert.rejects(client.finality({ signersHash: "0".repeat(64) }), {
+      code: "PROOF_FAILED",
+    });
   });
 });
