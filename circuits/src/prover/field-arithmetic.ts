@@ -1,5 +1,6 @@
 import { defined } from "@pyralog/chain/base";
-import { fieldOrder } from "@pyralog/circuits/notes";
+// Not through the index, whose CommonJS hash Vite's development server cannot load in a worker.
+import { fieldOrder } from "../notes/field.ts";
 
 /** The smallest quadratic non-residue. */
 const generator = 5n;

@@ -12,15 +12,24 @@ const jsonAt = (path) => JSON.parse(readFileSync(root + path, "utf8"));
 const isOfNode = (id) =>
   /^(?:import|export)(?! type)[^;]* from "node:/m.test(readFileSync(id, "utf8"));
 
+async function bundle(rolldownOptions) {
+  const options = { write: false, reportCompressedSize: false, rolldownOptions };
+  const { output } = await build({ root, configFile: false, logLevel: "silent", build: options });
+  return output.filter(({ type }) => type === "chunk");
+}
+
 describe("the library in a web page", function () {
   this.timeout(300_000);
   let chunks;
 
   before(async () => {
-    const input = fileURLToPath(new URL("paying-page.js", import.meta.url));
-    const options = { write: false, reportCompressedSize: false, rolldownOptions: { input } };
-    const { output } = await build({ root, configFile: false, logLevel: "silent", build: options });
-    chunks = output.filter(({ type }) => type === "chunk");
+    chunks = await bundle({ input: `${root}sdk/test/library/paying-page.js` });
+  });
+
+  it("has a worker of ES modules alone, which Vite's development server serves as they are", async () => {
+    const input = `${root}circuits/src/prover/browser/worker.ts`;
+    const code = (await bundle({ input, treeshake: false })).map((chunk) => chunk.code).join();
+    assert.doesNotMatch(code, /__esModule/);
   });
 
   it("needs nothing of Node, in what it loads later either", () => {
