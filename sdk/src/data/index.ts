@@ -14,7 +14,7 @@ export { bytesAt, bytesFromBase64Field, bytesJson, shown, textIn } from "./recor
 export { explained, rootRole } from "./remedies.ts";
 export { discoveryMethods, replicaMethods } from "./replica-methods.ts";
 export { withRetries } from "./retry.ts";
-export { revisionFrom, type Export } from "./revision.ts";
+export { revisionFrom } from "./revision.ts";
 export { enrolShard, shardMethods } from "./shard-methods.ts";
 export { ownersOf } from "./shard-owners.ts";
 export { ShardRouter } from "./shard-router.ts";

@@ -1,4 +1,4 @@
-/** `load-crypto.ts` for browsers: noble is a tenth of libsodium's size, and needs no WebAssembly. */
+/** `load-crypto.ts` for browsers: noble is smaller than libsodium, and needs no WebAssembly. */
 import { hsalsa, xsalsa20poly1305 } from "@noble/ciphers/salsa.js";
 import { ed25519, x25519 } from "@noble/curves/ed25519.js";
 import { secp256k1 } from "@noble/curves/secp256k1.js";

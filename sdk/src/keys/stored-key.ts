@@ -1,5 +1,4 @@
 /** What is public of a named key. */
-/** A key file in Web3 Secret Storage v3, with public data in an extra `x-pyralog` section. */
 
 export interface PublicPart {
   readonly address: Uint8Array;

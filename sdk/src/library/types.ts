@@ -184,9 +184,9 @@ export interface ShieldedOptions {
   readonly cacheDirectory?: string;
   /** A file or URL of the chain's proving key, tried before the URL that the chain names. */
   readonly provingKey?: string;
-  /** In a page: the URL of the folder that `pyralog prover export` wrote; `/proving/` by default. */
+  /** In a page: the URL of what `pyralog prover export` wrote; `/proving/` by default. */
   readonly provingFiles?: string;
-  /** The public account that pays deposits and sends cross-cluster transactions, such as Keplr's. */
+  /** The public account for deposits and cross-cluster transactions, such as Keplr's. */
   readonly payer?: Account;
   /** Gets each stage of long work in words; `done` goes from 0 to 1 where it is known. */
   readonly onProgress?: (progress: { readonly stage: string; readonly done: number }) => void;

@@ -31,6 +31,7 @@ export interface Plan extends Payment {
   readonly fee: bigint;
   readonly chosen: readonly KnownNote[];
 }
+
 const syncTriesMax = 50;
 const syncPauseMs = 200;
 

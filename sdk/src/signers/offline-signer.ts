@@ -17,7 +17,7 @@ import {
 import type { AminoSigner, Signing } from "./amino.ts";
 import { refusedBy, unsupported } from "./signer-error.ts";
 
-export interface SignDoc {
+interface SignDoc {
   bodyBytes: Uint8Array;
   authInfoBytes: Uint8Array;
   chainId: string;

@@ -4,7 +4,7 @@ import { globSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { before, describe, it } from "mocha";
-import { build } from "vite";
+import { build, type Rolldown } from "vite";
 import { joinSplitProgramHash } from "@pyralog/circuits/prover/browser";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -20,7 +20,7 @@ async function bundle(rolldownOptions) {
 
 describe("the library in a web page", function () {
   this.timeout(300_000);
-  let chunks;
+  let chunks: Rolldown.OutputChunk[];
 
   before(async () => {
     chunks = await bundle({ input: `${root}sdk/test/library/paying-page.js` });

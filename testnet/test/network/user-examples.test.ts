@@ -27,7 +27,7 @@ function install(project: string): void {
   const manifest = readFileSync(join(root, "package.json"), "utf8");
   const linked = manifest.replaceAll(/"\.\/dist\/(.+)\.js"/g, '"./$1.ts"');
   writeFileSync(join(folder, "package.json"), linked);
-  symlinkSync(join(root, "wallet-cli"), join(folder, "wallet-cli"));
+  symlinkSync(join(root, "sdk"), join(folder, "sdk"));
   symlinkSync(join(root, "node_modules/etcd3"), join(project, "node_modules/etcd3"));
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
 }

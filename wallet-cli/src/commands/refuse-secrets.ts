@@ -1,7 +1,3 @@
-/**
- * Rejects secrets typed where others could see them: a memo is public for ever, an argument stays
- * in the shell's history, and an error would echo it. Runs before anything is signed or printed.
- */
 import { holdsPhrase, keyLikeTextsIn } from "@pyralog/sdk/keys";
 
 /** Checks an unparsable command line, and the error message about it, for secrets. */

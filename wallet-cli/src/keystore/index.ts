@@ -1,6 +1,6 @@
 /**
- * A user's keys: BIP-39 mnemonics, their accounts, and the folder of encrypted key files (Web3
- * Secret Storage v3). It signs nothing; secrets leave only through `unlock`, never in an error.
+ * The folder of a user's encrypted key files (Web3 Secret Storage v3). It signs nothing; secrets
+ * leave only through `unlock`, never in an error.
  */
 export { devPasswordPath, loadDevPassword } from "./dev-password.ts";
 export { assertKeyFile } from "./key-file.ts";

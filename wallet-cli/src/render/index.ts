@@ -1,3 +1,3 @@
-/** Parses and formats amounts, addresses, tables and output. It never queries a chain. */
+/** Tables and output. It never queries a chain. */
 export { Output, type Streams } from "./output.ts";
 export { tableFromRows } from "./table.ts";

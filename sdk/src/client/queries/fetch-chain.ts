@@ -5,7 +5,7 @@ import { queryApp } from "../query-app.ts";
 import type { Rpc } from "../rpc.ts";
 
 /** A denomination's display unit: `pyr` is 10^18 of the base `apyr`. */
-export interface Denomination {
+interface Denomination {
   readonly base: string;
   readonly display: string;
   readonly exponent: number;

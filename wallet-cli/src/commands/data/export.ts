@@ -12,7 +12,7 @@ import {
   recordsText,
   revisionFrom,
   type Connection,
-  type Export,
+  type DataPlace,
   type Page,
   type Pair,
 } from "@pyralog/sdk/data";
@@ -20,6 +20,14 @@ import type { Context } from "../context.ts";
 import { formatFrom, type Format } from "./file-record.ts";
 import { jsonLinesFrom } from "./json-lines.ts";
 import { isDryRun } from "./on-node.ts";
+
+interface Export extends DataPlace {
+  /** `-` is standard output. */
+  readonly file: string;
+  readonly prefix: string;
+  readonly format: string | undefined;
+  readonly revision: string | undefined;
+}
 
 interface Tally {
   records: number;

@@ -1,4 +1,4 @@
-/** An owner's holdings in one rollup, and across rollups. */
+/** Holdings in an older rollup, for `--json`. */
 import type { Holdings } from "@pyralog/sdk/rollup";
 
 export function olderJson({ rollup, balance, queued }: Holdings): {

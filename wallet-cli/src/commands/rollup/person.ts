@@ -1,4 +1,4 @@
-/** The user of a rollup. The key that signs operations derives from the account's secret key. */
+/** The user of a rollup, from the keystore. */
 import { FollowedRollup, type RollupPerson } from "@pyralog/sdk/rollup";
 import type { Context } from "../context.ts";
 
