@@ -14,6 +14,6 @@ export { explainMerge, mergeAll, planFor, sendPlanned, type Payment, type Plan }
 export { decoyPayment, provePayment } from "./pay-across.ts";
 export type { ShieldedPerson } from "./person.ts";
 export { createReceipt, verifyReceipt } from "./receipts.ts";
-export { emptyScan, scanOn, unspentIn, type Reader, type Scan } from "./scan.ts";
+export { emptyScan, scanOn, type Reader, type Scan } from "./scan.ts";
 export { provingKeyOf } from "./prove.ts";
 export { openPool, syncScan, type Synced } from "./sync.ts";
