@@ -10,6 +10,7 @@ import { aHome, removeHome, startLocalNetwork, type LocalNetwork } from "../e2e/
 import { startProxy, withValue, type Proxy } from "./explorer/a-proxy.ts";
 import { chromiumPath, launchBrowser, Visitor } from "./explorer/a-visitor.ts";
 import { forgeries, withCertificate } from "./explorer/forgeries.ts";
+import { readingPages } from "./explorer/reading-pages.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
 import { recordedCommitments, verifiesTotal } from "./explorer/totals.ts";
 import { connects, delegates, putKeys, signs, votes } from "./explorer/steps.ts";
@@ -74,6 +75,9 @@ describe("the explorer in a browser", function () {
 
   describe("reading the chain", reading);
   describe("signing", signing);
+  describe("other pages", () => {
+    readingPages({ visitor: () => visitor, node, account, pyralog, aFile });
+  });
   describe("behind a proxy", proxied);
   describe("data", data);
   describe("failures", failures);

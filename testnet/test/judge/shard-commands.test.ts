@@ -205,6 +205,13 @@ describe(`three shards as one key space${missing}`, () => {
       const { kvs, count, message } = await page(url);
       assert.deepEqual([kvs?.length, count], [25, String(stored.length)], message);
     }
+    const shards = (route, as) =>
+      post(new URL(`api/data/shards/${route}`, explorer), { token: as });
+    const { map, loads } = await shards("list", token);
+    assert.deepEqual([map.shards.length, loads.length], [3, 3]);
+    assert.deepEqual((await shards("map", token)).map.shards, map.shards);
+    assert.notEqual((await shards("map", "")).status, 200);
+    assert.equal((await shards("remove", token)).status, 404);
     const changed = { token, name: "root", password: "other" };
     assert.equal((await post(`http://${endpoints[1]}/v3/auth/user/changepw`, changed)).status, 200);
     for (const url of urls) assert.equal((await page(url)).status, 401);
