@@ -20,10 +20,12 @@ export function readingPages({ visitor: current, node, account, pyralog, aFile }
   it("shows a proposal's Markdown, who voted how, and the voter's profile", async () => {
     const visitor = current();
     const proposal = { title: "Longer votes", summary: proposalText, metadata: "none" };
-    const made = pyralog("gov", "propose", aFile("text.json", proposal), "--from=alice", "--yes");
-    const id = /It is proposal (\d+)/.exec(made)?.[1] ?? assert.fail(made);
+    pyralog("gov", "propose", aFile("text.json", proposal), "--from=alice", "--yes");
+    await visitor.open("governance");
+    await visitor.presses(proposal.title);
+    await visitor.page.waitForURL(/governance\/\d+$/);
+    const id = visitor.page.url().split("/").at(-1) ?? "";
     pyralog("gov", "vote", id, "yes=0.7,no=0.3", "--from=op0", "--yes");
-    await visitor.open(`governance/${id}`);
     await visitor.finds(".markdown h3:text('Why') ~ ul code");
     await visitor.sees("(forum.example)");
     await visitor.finds("tr:has-text('c0'):has-text('70% yes'):has-text('30% no')");
@@ -101,7 +103,7 @@ export function readingPages({ visitor: current, node, account, pyralog, aFile }
       "--yes",
     );
     await visitor.open("storage");
-    await visitor.finds("tr:has-text('Offered'):has-text('c1'):has-text('10 PYR')");
+    await visitor.finds("tr:has-text('Offered'):has-text('0 of 10'):has-text('10 PYR')");
     await visitor.audit("deals", "dark");
     await visitor.presses("Deal 1");
     await visitor.sees("Offer expires");
