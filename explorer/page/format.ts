@@ -29,10 +29,10 @@ export function named(text: string, fallback: string): string {
   return shown === "" ? fallback : shown;
 }
 
-/** An amount of the chain's token, cut to four decimals if it is at least 1. */
+/** An amount of the chain's token, cut to four decimals, or below 1 to six significant digits. */
 export function tokens(amount: bigint | string): string {
   const exact = exactAmount({ denom: denom(), amount });
-  return exact.startsWith("0.") ? exact : exact.replace(/(\.\d{4})\d+/, "$1");
+  return exact.replace(exact.startsWith("0.") ? /(\.0*[1-9]\d{5})\d+/ : /(\.\d{4})\d+/, "$1");
 }
 
 export function share(part: bigint, whole: bigint): number {

@@ -8,7 +8,7 @@ import { Problem, useTask } from "../parts/load.tsx";
 import { query, type SqlAnswer } from "./etcd.ts";
 import { DataPage } from "./frame.tsx";
 
-const pageRows = 50;
+const [pageRows, lineLengthMax] = [50, 70];
 const numeric = /^(?:U?(?:TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL.*\))$/;
 /** The query text; survives signing in and visits to other pages. */
 const draft = signal(
@@ -113,7 +113,7 @@ function Result({ answer }: { answer: SqlAnswer }): VNode {
               <tr key={first + index}>
                 {row.map((cell, at) => (
                   <td key={at} class={looks[at]} data-label={columns[at]?.name}>
-                    <span class={cell === null ? "mono muted" : "mono"}>{textOf(cell)}</span>
+                    <Cell value={cell} />
                   </td>
                 ))}
               </tr>
@@ -131,7 +131,15 @@ function Result({ answer }: { answer: SqlAnswer }): VNode {
   );
 }
 
-function textOf(cell: unknown): string {
-  if (cell === null) return "NULL";
-  return typeof cell === "string" ? cell : JSON.stringify(cell);
+/** A long value takes one line until it is opened. */
+function Cell({ value }: { value: unknown }): VNode {
+  if (value === null) return <span class="mono muted">NULL</span>;
+  const text = typeof value === "string" ? value : JSON.stringify(value);
+  if (text.length <= lineLengthMax) return <span class="mono">{text}</span>;
+  return (
+    <details>
+      <summary class="mono">{text.slice(0, lineLengthMax - 3)}…</summary>
+      <pre>{text}</pre>
+    </details>
+  );
 }

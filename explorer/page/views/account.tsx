@@ -80,13 +80,25 @@ function Balance({ address, bytes }: { address: string; bytes: Uint8Array }): VN
         {(coins) =>
           (coins.length === 0 ? [{ denom: denom(), amount: 0n }] : coins).map((coin) => (
             <p key={coin.denom} class={verdict?.kind === "failed" ? "balance wrong" : "balance"}>
-              {exactAmount(coin)}
+              <Exact text={exactAmount(coin)} />
             </p>
           ))
         }
       </Await>
       <VerdictNote verdict={verdict} />
     </Card>
+  );
+}
+
+/** Every digit, with those after the fourth decimal in small type. */
+function Exact({ text }: { text: string }): VNode {
+  const [, start = text, digits, unit] = /^([\d,]+\.\d{4})(\d+)(.*)$/.exec(text) ?? [];
+  return (
+    <>
+      {start}
+      <span class="digits">{digits}</span>
+      {unit}
+    </>
   );
 }
 

@@ -15,9 +15,9 @@ import { Messages } from "../parts/messages.tsx";
 
 const changesMax = 50;
 const columns: readonly Column<ChangeWords & { readonly at: number }>[] = [
-  { name: "What", look: "half", cell: ({ what }) => <Words text={what} /> },
-  { name: "Now", look: "quarter", cell: ({ before }) => <span class="muted">{before}</span> },
-  { name: "Afterwards", look: "quarter", cell: ({ after }) => <strong>{after}</strong> },
+  { name: "What", look: "third", cell: ({ what }) => <Words text={what} /> },
+  { name: "Now", look: "third", cell: ({ before }) => <span class="muted">{before}</span> },
+  { name: "Afterwards", look: "third", cell: ({ after }) => <strong>{after}</strong> },
 ];
 
 export function Changes(props: { id: bigint; messages: readonly Any[]; isOpen: boolean }): VNode {
@@ -64,12 +64,12 @@ function Trial({ id }: { id: bigint }): VNode {
   );
 }
 
-/** Cuts two amounts' decimals shortly after the first digit in which they differ. */
+/** Cuts two amounts' decimals to as few as tell them apart. */
 function shortened(line: ChangeWords): ChangeWords {
   const { what, before, after } = line;
   if (![before, after].every((text) => /^[\d,]+(?:\.\d+)? [A-Z]+$/.test(text))) return line;
-  const places = [2, 4, 6, 8, 10, 12, 14].find((each) => cut(before, each) !== cut(after, each));
-  return { what, before: cut(before, (places ?? 16) + 2), after: cut(after, (places ?? 16) + 2) };
+  const places = [4, 6, 8, 10, 12, 14].find((each) => cut(before, each) !== cut(after, each));
+  return { what, before: cut(before, places ?? 18), after: cut(after, places ?? 18) };
 }
 
 /** The state before a past proposal is gone, so all the parameters that it named are shown. */

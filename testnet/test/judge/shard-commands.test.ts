@@ -208,7 +208,8 @@ describe(`three shards as one key space${missing}`, () => {
     const shards = (route, as) =>
       post(new URL(`api/data/shards/${route}`, explorer), { token: as });
     const { map, loads } = await shards("list", token);
-    assert.deepEqual([map.shards.length, loads.length], [3, 3]);
+    const reached = loads.filter((load) => load.is_reachable).map(({ shard }) => shard);
+    assert.deepEqual(new Set(reached), new Set(map.shards.map(({ id }) => id)));
     assert.deepEqual((await shards("map", token)).map.shards, map.shards);
     assert.notEqual((await shards("map", "")).status, 200);
     assert.equal((await shards("remove", token)).status, 404);

@@ -15,6 +15,7 @@ const spellings: Readonly<Record<string, string>> = {
   targetId: "targetID",
   "AlarmRequest.memberId": "memberID",
   "AlarmMember.memberId": "memberID",
+  "Shard.id": "id",
   "StatusResponse.raftTerm": "raftTerm",
 };
 const camelCased: ReadonlySet<string> = new Set([
