@@ -27,6 +27,8 @@ export interface Context {
   readonly events: Events;
   /** The fee that the transaction paid; absent outside a transaction. */
   readonly fee?: Coins | undefined;
+  /** The account whose coins paid the fee, which may be a granter. Only messages have it. */
+  readonly feeSource?: Address | undefined;
   /** A simulation only measures gas, so a costly check may be charged for but skipped. */
   readonly isSimulated?: boolean | undefined;
   /**

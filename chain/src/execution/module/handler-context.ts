@@ -76,6 +76,7 @@ export interface HandlerSetup {
   readonly gas: GasMeter;
   readonly events: Events;
   readonly fee?: Coins;
+  readonly feeSource?: Context["feeSource"];
   readonly isSimulated?: boolean;
   readonly overlay: Overlay;
   readonly types: MessageTypes;
@@ -90,6 +91,7 @@ export class HandlerContext implements Context {
   readonly gas: GasMeter;
   readonly events: Events;
   readonly fee: Coins | undefined;
+  readonly feeSource: Context["feeSource"];
   readonly isSimulated: boolean | undefined;
   readonly #setup: HandlerSetup;
 
@@ -99,6 +101,7 @@ export class HandlerContext implements Context {
     this.gas = setup.gas;
     this.events = setup.events;
     this.fee = setup.fee;
+    this.feeSource = setup.feeSource;
     this.isSimulated = setup.isSimulated;
     this.#setup = setup;
   }

@@ -7,6 +7,7 @@ import { base64FromBytes, bytesFromText, equalBytes } from "#base";
 import type { AuthParams } from "#codec";
 import type { Address } from "#types";
 import { countKeys, equalKeys, type AccountKey } from "./account-key.ts";
+import type { Addresses } from "../module/addresses.ts";
 import { coinsToText } from "../module/coins.ts";
 import { Events } from "../module/events.ts";
 import { isEnough, requiredFees, type GasPrices } from "./gas-price.ts";
@@ -117,8 +118,11 @@ function deductFee(run: AnteRun): Account {
   const { transaction, context, services, mode } = run;
   const { fee } = transaction;
   if (mode !== "simulate") checkFee(run);
-  const source = feeSource(run);
+  if (fee.granterText !== "" && services.useFeeGrant === undefined) {
+    throw new TxError(refusals.INVALID_REQUEST, "fee grants are not enabled");
+  }
   const { addresses } = context.block;
+  const source = feeSourceOf(transaction, addresses);
   const payer = services.accounts.get(context.store, fee.payer);
   if (payer === undefined) {
     const detail = `fee payer address: ${addresses.text(fee.payer)} does not exist`;
@@ -136,12 +140,8 @@ function deductFee(run: AnteRun): Account {
 }
 
 /** The account whose coins pay the fee: the granter, if there is one. */
-function feeSource({ transaction: { fee }, context, services }: AnteRun): Address {
-  if (fee.granterText === "") return fee.payer;
-  if (services.useFeeGrant === undefined) {
-    throw new TxError(refusals.INVALID_REQUEST, "fee grants are not enabled");
-  }
-  return context.block.addresses.require(fee.granterText, "fee granter");
+export function feeSourceOf({ fee }: Transaction, addresses: Addresses): Address {
+  return fee.granterText === "" ? fee.payer : addresses.require(fee.granterText, "fee granter");
 }
 
 /** @throws TxError `INSUFFICIENT_FEE` */

@@ -6,7 +6,7 @@ import { ok, refused, type Result, type Work } from "#base";
 import type { LoudFailure, OwedProof } from "#abci";
 import type { Any, AuthParams } from "#codec";
 import type { ChainEvent, TxResult } from "#types";
-import { runAnte } from "./ante.ts";
+import { feeSourceOf, runAnte } from "./ante.ts";
 import { Events, type IsIndexed } from "../module/events.ts";
 import { refusalFrom } from "../module/failures.ts";
 import { GasMeter } from "../state/gas.ts";
@@ -267,12 +267,16 @@ function contextOf(run: Run, messageIndex: number | undefined): Context {
   const { types } = run.services;
   const isBlockWork = false;
   const fee = run.transaction.fee.coins;
+  // The granter's address is valid only once the ante handler has passed.
+  const feeSource =
+    messageIndex === undefined ? undefined : feeSourceOf(run.transaction, block.addresses);
   return new HandlerContext({
     block,
     store,
     gas,
     events,
     fee,
+    feeSource,
     overlay,
     types,
     loud,

@@ -1,7 +1,8 @@
 /**
  * Refunds of answer fees, from version 2 on. The sender deposits the most that each answer may
  * cost. The agent gets back the fee that its transaction paid, up to a cap that grows with the size
- * of the answer, and the rest of the deposit returns to the sender at once.
+ * of the answer, and the rest of the deposit returns to the sender at once. From version 3 on, the
+ * refund goes to whoever paid the fee, or an agent could turn a fee allowance into its own coins.
  */
 import { addCoins, gasCosts, type Coins, type Context } from "#execution";
 import type { Address } from "#types";
@@ -67,7 +68,7 @@ export function refundAgent(
   const pay = (to: Address, coins: Coins): void => {
     if (coins.length > 0) services.coins.transfer(context, { from: acrossAccount, to, coins });
   };
-  pay(agent, coinsOf(denom, refund));
+  pay(services.version >= 3 ? (context.feeSource ?? agent) : agent, coinsOf(denom, refund));
   // In the order of the message, which is the same on every machine.
   for (const [sender, coins] of unused)
     pay(context.block.addresses.require(sender, "sender"), coins);

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { alice, bob, coins, funds, type AnyMessage } from "@pyralog/testnet/kit";
+import { alice, bob, carol, coins, funds, type AnyMessage } from "@pyralog/testnet/kit";
 import { checkCarriedOver } from "../../../../governance/test/carried-over.ts";
+import { allow, basic, exec, generic, grant } from "../../../../governance/test/grants/granting.ts";
 import { AcrossChain, agentOf, aPart } from "./an-across-chain.ts";
 
 const price = 10n ** 9n;
@@ -68,6 +69,33 @@ describe("the refund of an answer's fee", () => {
       }),
       { numRuns: 10 },
     );
+  });
+
+  it("goes to a fee granter or a grantee that paid, and never enriches the agent", () => {
+    const across = withDefaults();
+    const { staked } = across;
+    const { chain } = staked;
+    const answer = (): AnyMessage => across.answer("op0", { id: across.submit(alone) });
+    const [first, second] = [answer(), answer()];
+    staked.does(carol, allow([carol, agent], basic()));
+    staked.does(agent, grant([agent, bob], generic(first.typeUrl)));
+    const balances = (): bigint[] => [agent, bob, carol].map((one) => chain.balance(one));
+    const before = balances();
+    for (const { signer, message, granter } of [
+      { signer: agent, message: first, granter: carol.address },
+      { signer: bob, message: exec(bob, second), granter: "" },
+    ]) {
+      const tx = chain.tx({
+        messages: [message],
+        signers: [signer],
+        sequences: [chain.account(signer).sequence],
+        gas: 300_000n,
+        fee: coins(300_000n * price),
+        granter,
+      });
+      assert.equal(staked.block({ txs: [tx] }).txResults[0]?.log, "");
+      assert.deepEqual(balances(), before);
+    }
   });
 
   it("is the fixed amount until the upgrade hardening, and bounded by an earlier deposit after it", () => {
