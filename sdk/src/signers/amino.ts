@@ -2,7 +2,8 @@
 import { signMode } from "@pyralog/chain/codec";
 import { authInfoBytesOf, bodyBytesOf, type Chain, type TxDraft } from "#client";
 import { aminoOf } from "#verify";
-import { refusedBy, unsupported } from "./signer-error.ts";
+import type { Signed } from "./signed-tx.ts";
+import { answeredWrongly, refusedBy, unsupported } from "./signer-error.ts";
 
 export interface Signing {
   readonly address: string;
@@ -38,10 +39,7 @@ export interface AminoSigner {
 export async function signAmino(
   signer: AminoSigner,
   { draft, signing }: { readonly draft: TxDraft; readonly signing: Signing },
-): Promise<{
-  readonly signed: { readonly bodyBytes: Uint8Array; readonly authInfoBytes: Uint8Array };
-  readonly signature: Signature;
-}> {
+): Promise<Signed> {
   const { address, chain, accountNumber } = signing;
   const msgs = await Promise.all(
     draft.messages.map(async (message) => {
@@ -60,9 +58,26 @@ export async function signAmino(
     msgs,
     memo: draft.memo,
   };
-  const { signed, signature } = await signer.signAmino(address, doc).catch(refusedBy);
-  const fee = signed.fee.amount.map((coin) => ({ ...coin, amount: BigInt(coin.amount) }));
-  const agreed = { ...draft, memo: signed.memo, fee, gasLimit: BigInt(signed.fee.gas) };
+  const answer = await signer.signAmino(address, doc).catch(refusedBy);
+  // The messages stay the draft's, so the chain refuses a signature over any others.
+  const agreed = { ...draft, ...termsOf(answer) };
   const authInfoBytes = authInfoBytesOf(agreed, signMode.legacyAminoJson);
-  return { signed: { bodyBytes: bodyBytesOf(agreed), authInfoBytes }, signature };
+  return { signed: { bodyBytes: bodyBytesOf(agreed), authInfoBytes }, signature: answer.signature };
+}
+
+function termsOf(answer: {
+  readonly signed: StdSignDoc;
+}): Pick<TxDraft, "memo" | "fee" | "gasLimit" | "feeGranter" | "sequence"> {
+  try {
+    const { memo, fee, sequence } = answer.signed;
+    return {
+      memo,
+      fee: fee.amount.map((coin) => ({ ...coin, amount: BigInt(coin.amount) })),
+      gasLimit: BigInt(fee.gas),
+      feeGranter: fee.granter,
+      sequence: BigInt(sequence),
+    };
+  } catch (cause) {
+    throw answeredWrongly("returned a malformed transaction", cause);
+  }
 }

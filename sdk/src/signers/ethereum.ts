@@ -13,7 +13,7 @@ import {
   type Prepared,
   type Work,
 } from "#tx";
-import { messageOf, refusedBy, unsupported } from "./signer-error.ts";
+import { answeredWrongly, messageOf, refusedBy, unsupported } from "./signer-error.ts";
 
 /** `window.ethereum`. */
 export interface EthereumProvider {
@@ -81,8 +81,8 @@ async function prepare(
     data: `0x${hexFromBytes(ethereum.data)}`,
     value: quantity(ethereum.value),
   };
-  const gas = withReserve(BigInt(String(await ask("eth_estimateGas", call).catch(refusedBy))));
-  const price = BigInt(String(await ask("eth_gasPrice").catch(refusedBy)));
+  const gas = withReserve(numberFrom(await ask("eth_estimateGas", call).catch(refusedBy)));
+  const price = numberFrom(await ask("eth_gasPrice").catch(refusedBy));
   const fee = [{ denom: (chain.denominations[0] ?? pyr).base, amount: gas * price }];
   await assertHolds(context, { from, chain, spent: [...spent, ...fee] });
   const send = async (): Promise<FoundTx> => {
@@ -108,6 +108,11 @@ function explainSending(cause: unknown): never {
 async function fetchChainId(rpc: Rpc): Promise<string> {
   const query = { path: queryPath("Params"), method: queryWires.Params, request: {} };
   return quantity((await queryApp(rpc, query)).chainId);
+}
+
+function numberFrom(answer: unknown): bigint {
+  if (/^(?:0x[\da-f]+|\d+)$/i.test(String(answer))) return BigInt(String(answer));
+  throw answeredWrongly("returned no number for the gas or its price");
 }
 
 function quantity(value: bigint): string {

@@ -1,6 +1,6 @@
 /** CosmJS's `OfflineSigner`, in direct mode, or in amino JSON for a hardware wallet. */
-import { bytesFromBase64, equalBytes } from "@pyralog/chain/base";
-import { signMode, txRawWire } from "@pyralog/chain/codec";
+import { equalBytes } from "@pyralog/chain/base";
+import { signMode } from "@pyralog/chain/codec";
 import { bytesFromBech32, secp256k1Address } from "@pyralog/chain/crypto";
 import { authInfoBytesOf, bodyBytesOf, fetchAccount, type FoundTx, type TxDraft } from "#client";
 import type { CallContext } from "#context";
@@ -15,6 +15,7 @@ import {
   type Work,
 } from "#tx";
 import type { AminoSigner, Signing } from "./amino.ts";
+import { txFromSigned, type Signed } from "./signed-tx.ts";
 import { refusedBy, unsupported } from "./signer-error.ts";
 
 interface SignDoc {
@@ -26,13 +27,7 @@ interface SignDoc {
 
 export interface DirectSigner {
   /** A wallet may change the fee, so it returns what it has signed. */
-  signDirect(
-    address: string,
-    doc: SignDoc,
-  ): Promise<{
-    readonly signed: Pick<SignDoc, "bodyBytes" | "authInfoBytes">;
-    readonly signature: { readonly signature: string };
-  }>;
+  signDirect(address: string, doc: SignDoc): Promise<Signed>;
 }
 
 interface SignerKey {
@@ -118,14 +113,11 @@ class CosmosSigner implements ExternalSigner {
 
   async #sign(draft: TxDraft, signing: Signing): Promise<Uint8Array> {
     const signer = this.#signer;
-    const { signed, signature } =
+    const answer =
       "signDirect" in signer
         ? await signDirect(signer, { draft, signing })
         : await (await import("./amino.ts")).signAmino(signer, { draft, signing });
-    // With an Ethereum key, Keplr appends the recovery id.
-    const signatures = [bytesFromBase64(signature.signature).slice(0, 64)];
-    const { bodyBytes, authInfoBytes } = signed;
-    return txRawWire.encode({ bodyBytes, authInfoBytes, signatures });
+    return txFromSigned(answer, draft);
   }
 }
 

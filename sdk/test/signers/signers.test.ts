@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { Secp256k1Wallet } from "@cosmjs/amino";
 import { DirectSecp256k1Wallet } from "@cosmjs/proto-signing";
 import { beforeEach, describe, it } from "mocha";
+import { authInfoWire, txBodyWire } from "@pyralog/chain/codec";
 import { stakingWires } from "@pyralog/governance/staking";
 import { contextOf } from "#context";
 import { Account, operatorAddress, prepare } from "#tx";
@@ -18,6 +19,24 @@ import { WholeChain } from "../client/a-whole-chain.ts";
 const amount = parseAmount("1pyr");
 const secret = new Uint8Array(32).fill(7);
 const modes = { direct: DirectSecp256k1Wallet, amino: Secp256k1Wallet };
+
+/** Applies a wallet's edits to the document that it is asked to sign. */
+function edited(doc, { memo, granter, sequence, msgs }) {
+  if ("msgs" in doc) {
+    const fee = { ...doc.fee, ...(granter && { granter }) };
+    const rest = { memo: memo ?? doc.memo, sequence: String(sequence ?? doc.sequence) };
+    return { ...doc, ...rest, fee, msgs: msgs?.(doc.msgs) ?? doc.msgs };
+  }
+  const [body, info] = [txBodyWire.decode(doc.bodyBytes), authInfoWire.decode(doc.authInfoBytes)];
+  const messages = msgs?.(body.messages) ?? body.messages;
+  const signerInfos = info.signerInfos.map((one) => ({ ...one, ...(sequence && { sequence }) }));
+  const fee = { ...info.fee, ...(granter && { granter }) };
+  return {
+    ...doc,
+    bodyBytes: txBodyWire.encode({ ...body, messages, memo: memo ?? body.memo }),
+    authInfoBytes: authInfoWire.encode({ ...info, signerInfos, fee }),
+  };
+}
 
 for (const [mode, wallet] of Object.entries(modes)) {
   describe(`a signer of CosmJS in ${mode} mode`, () => {
@@ -62,6 +81,30 @@ for (const [mode, wallet] of Object.entries(modes)) {
       await assert.rejects(client.pay(payment), { code: "SIGNER_REFUSED", message: /rejected/ });
       delete signer[method];
       await client.pay(payment);
+    });
+
+    it("sends an edited memo, but no other payment than it was asked for", async () => {
+      const method = mode === "direct" ? "signDirect" : "signAmino";
+      const sign = signer[method].bind(signer);
+      const payWith = (signing) => {
+        signer[method] = signing;
+        return client.pay({ from, to: other.address, amount });
+      };
+      const editing = (edits) => (address, doc) => sign(address, edited(doc, edits));
+      const before = await client.balance(other.address);
+      for (const signing of [
+        editing({ granter: other.address }),
+        editing({ sequence: 9n }),
+        async () => ({}),
+        async (address, doc) => ({ ...(await sign(address, doc)), signature: { signature: "" } }),
+      ]) {
+        await assert.rejects(payWith(signing), { code: "SIGNER_REFUSED", message: /nothing was/ });
+      }
+      await assert.rejects(payWith(editing({ msgs: (all) => [...all, ...all] })), {
+        code: mode === "direct" ? "SIGNER_REFUSED" : "TX_REFUSED",
+      });
+      await payWith(editing({ memo: "typed in the wallet" }));
+      assert.equal(await client.balance(other.address), before + amount);
     });
 
     it("SIGNER_UNSUPPORTED: notes need a secret key, and an address must be the signer's", async () => {
