@@ -19,6 +19,8 @@ export interface Described {
   readonly messages: readonly Said[];
   readonly memo: string;
   readonly fee: string;
+  /** The account whose allowance paid the fee, if any. */
+  readonly feeGranter?: string | undefined;
   readonly ethereumHash?: string;
   /** Unless the transaction has no data, or calls the chain's own staking or voting. */
   readonly call?: Call | undefined;
@@ -70,8 +72,9 @@ export function say(message: Any): Said {
 function describeCosmos(tx: Uint8Array): Described {
   const { bodyBytes, authInfoBytes } = txRawWire.decode(tx);
   const { messages, memo } = txBodyWire.decode(bodyBytes);
-  const fee = authInfoWire.decode(authInfoBytes).fee?.amount ?? [];
-  return { messages: messages.map(say), memo, fee: amounts(fee) };
+  const { amount = [], granter = "" } = authInfoWire.decode(authInfoBytes).fee ?? {};
+  const feeGranter = granter === "" ? undefined : granter.toLowerCase();
+  return { messages: messages.map(say), memo, fee: amounts(amount), feeGranter };
 }
 
 function describeEthereum(found: Executed): Described {

@@ -88,7 +88,7 @@ function Contracts({ found: { call, data } }: { found: Shown }): VNode {
 }
 
 function Details({ found, sender }: { found: Shown; sender: string | undefined }): VNode {
-  const { memo, fee, ethereumHash, time } = found;
+  const { memo, fee, feeGranter, ethereumHash, time } = found;
   const gas = `${count(found.gasUsed)} of ${count(found.gasWanted)}`;
   return (
     <Card title="Details">
@@ -100,6 +100,8 @@ function Details({ found, sender }: { found: Shown; sender: string | undefined }
           Block: <BlockLink height={found.height} />,
           Memo: memo === "" ? undefined : <bdi class="text">{memo}</bdi>,
           Fee: fee,
+          "Fee paid by":
+            feeGranter === undefined ? undefined : <AccountLink address={feeGranter} />,
           Gas: ethereumHash === undefined ? gas : undefined,
           "Ethereum hash": ethereumHash === undefined ? undefined : <code>{ethereumHash}</code>,
         }}
