@@ -14,7 +14,14 @@ import {
   type Transaction,
 } from "#across";
 import { CommandError, partyOf, type CallContext } from "#context";
-import { Account, assertAccount, findByHash, receiptOf, refuseLostRecipient, transact } from "#tx";
+import {
+  accountOf,
+  assertAccount,
+  findByHash,
+  receiptOf,
+  refuseLostRecipient,
+  transact,
+} from "#tx";
 import { loadCrypto } from "#keys";
 import { addressFromText, assertAmount, pyr } from "#text";
 import type { AcrossMessage, AcrossOutcome, AcrossRequest, AcrossTransaction } from "./types.ts";
@@ -54,22 +61,26 @@ export async function createAcrossMessage(
 
 export async function sendAcross(
   context: CallContext,
-  { from, ...request }: AcrossTransaction,
+  request: AcrossTransaction,
 ): Promise<AcrossOutcome> {
-  assertAccount(from);
+  assertAccount(request.from);
   const chain = await context.chain();
   const { payments = [] } = request;
   for (const { to: address } of payments) {
     const to = await partyOf(context, { address, prefix: chain.prefix });
     await refuseLostRecipient(context, { to, chain });
   }
-  const sender = context.spelled(Account.bytesOf(from), chain.prefix).address;
+  const sender = await accountOf(context, request.onBehalfOf ?? request.from.address);
   const submission = await submissionOf(context, { ...request, sender });
   const spent = [
     ...payments.map(({ amount }) => ({ denom: pyr.base, amount })),
     ...(await feesOf(context, submission)),
   ];
-  const found = await transact(context, { from, messages: [anyFromSubmission(submission)], spent });
+  const found = await transact(context, {
+    ...request,
+    messages: [anyFromSubmission(submission)],
+    spent,
+  });
   const names = namesOf(submission.clusters);
   return (await outcomeOf(context, { found, names, heights: heightsOf(request) })).told;
 }

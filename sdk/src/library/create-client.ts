@@ -48,7 +48,7 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
       (await import("./rollup.ts")).rollupBalances(address, { ...options, rpc }),
     wait: async (hash) => receiptOf(await findByHash(contextOf(rpc), hash)),
     across: (request) => createAcrossMessage(contextOf(rpc), request),
-    sendAcross: (request) => sendAcross(contextOf(rpc), request),
+    sendAcross: (request) => sendAcross(contextOf(rpc, request), request),
     waitAcross: (hash) => waitAcross(contextOf(rpc), hash),
     grants: async () => (await import("#grants")).openGrants(rpc),
     async rollup(account, options) {

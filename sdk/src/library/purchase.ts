@@ -4,8 +4,8 @@ import { feesOf, readsIn, stepsFromText, txnFromSteps } from "#across";
 import { refuseSecrets, type CallContext } from "#context";
 import { loadCrypto } from "#keys";
 import { decoyOf, planPurchase, provePurchase, readerOf } from "#purchase";
-import type { ShieldedPerson } from "#shield";
-import { Account, prepare, transact } from "#tx";
+import { stepsOf, type ShieldedPerson } from "#shield";
+import { Account, assertConfirmed, prepare, transact } from "#tx";
 import { findOutcome, heightsOf, namesOf, outcomeOf, type Concluded } from "./across.ts";
 import type { PurchaseOutcome, ShieldedPurchase } from "./types.ts";
 
@@ -45,7 +45,9 @@ export async function sendPurchase(
   const { submission } = purchase;
   const spent = await feesOf(context, submission);
   // What the chain would refuse shows before any merge is paid for.
-  await prepare(context, { from: account, messages: [decoyOf(purchase)], spent });
+  const { fee } = await prepare(context, { from: account, messages: [decoyOf(purchase)], spent });
+  const mergeFees = purchase.plan.fee * BigInt(stepsOf(purchase.plan.chosen) - 1);
+  await assertConfirmed(request, (fee[0]?.amount ?? 0n) + mergeFees);
   const messages = [await provePurchase(context, purchase)];
   const found = await transact(context, { from: account, messages, spent });
   const names = namesOf(submission.clusters);

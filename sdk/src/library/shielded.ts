@@ -16,6 +16,7 @@ import {
   assertHolds,
   priceOf,
   receiptOf,
+  refuseGranters,
   refuseLostRecipient,
   transact,
 } from "#tx";
@@ -41,6 +42,9 @@ interface Owner {
 
 type Outgoing = Pick<Payment, "to" | "amount" | "memo" | "confirm">;
 
+/** Callers in plain JavaScript may name a granter in any call. */
+type Asked = Pick<Payment, "confirm" | "feeGranter" | "onBehalfOf">;
+
 const syncTriesMax = 50;
 const syncPauseMs = 200;
 
@@ -57,22 +61,21 @@ export async function openShielded(holder: Account, options: Options): Promise<S
   const chain = await contextOf(options.rpc).chain();
   const [keys, cipher] = [keysFromSecret(Account.keyOf(holder).secretKey), await loadNoteCipher()];
   const person = { chain, name: holder.address, keys, cipher, reader: { key: keys, cipher } };
-  const ownerWith = (memo?: string): Owner => ({
-    account,
-    person,
-    context: contextFor(options, memo),
-  });
+  const ownerWith = (asked: Asked = {}, memo?: string): Owner => {
+    refuseGranters({ options: asked });
+    return { account, person, context: contextFor(options, memo) };
+  };
   const inTurn = createTurns();
   return {
     ...viewOf(person.reader, { options, inTurn }),
     address: textFromAddress(addressOf(keys, cipher), chain.prefix),
     viewingKey: () => textFromViewingKey(keys, chain.prefix),
     maxPayment: () => inTurn(() => maxPayment(ownerWith())),
-    sendAcross: (purchase) => inTurn(() => buy(ownerWith(), purchase)),
+    sendAcross: (purchase) => inTurn(() => buy(ownerWith(purchase), purchase)),
     waitAcross: async (hash) => (await import("./purchase.ts")).waitPurchase(ownerWith(), hash),
-    deposit: (amount, asked) => inTurn(() => deposit(ownerWith(), { ...asked, amount })),
-    pay: (payment) => inTurn(() => pay(ownerWith(payment.memo), payment)),
-    withdraw: (payment) => inTurn(() => withdraw(ownerWith(payment.memo), payment)),
+    deposit: (amount, asked) => inTurn(() => deposit(ownerWith(asked), { ...asked, amount })),
+    pay: (payment) => inTurn(() => pay(ownerWith(payment, payment.memo), payment)),
+    withdraw: (payment) => inTurn(() => withdraw(ownerWith(payment, payment.memo), payment)),
   };
 }
 

@@ -145,9 +145,7 @@ export interface Client {
   verifyReceipt(receipt: string): Promise<ShieldedPayment>;
 }
 
-export interface AcrossTransaction extends Omit<AcrossRequest, "sender"> {
-  readonly from: Account;
-}
+export interface AcrossTransaction extends Omit<AcrossRequest, "sender">, Sending {}
 
 /** The receipt is the submission's; the decision comes in a later block. */
 export interface AcrossOutcome extends Receipt {
@@ -159,7 +157,8 @@ export interface AcrossOutcome extends Receipt {
 }
 
 /** A cross-cluster transaction with a payment from the shielded pool. Its steps may `get`. */
-export interface ShieldedPurchase extends Pick<AcrossRequest, "parts" | "heights"> {
+export interface ShieldedPurchase
+  extends Pick<AcrossRequest, "parts" | "heights">, Pick<Sending, "confirm"> {
   /** `pyrshield1…` */
   readonly to: string;
   readonly amount: bigint;

@@ -215,4 +215,23 @@ describe("pyralog data across", () => {
     assert.equal(await client.balance(sender), funds + 7n);
     assert.deepEqual(await client.waitAcross(aborted.hash), aborted);
   });
+
+  it("is sent by a grantee without coins, with a sponsored fee, after a confirmation", async () => {
+    const client = await createClient(answering);
+    const hot = new Account(accountFromSecretKey(sha256(bytesFromText("hot")), crypto));
+    const [grants, pair] = [await client.grants(), { from: buyer, grantee: hot.address }];
+    await grants.grant({ ...pair, permission: `/${acrossWires.submitWire.name}` });
+    await grants.grantFees(pair);
+    const purchase = {
+      from: hot,
+      feeGranter: buyer.address,
+      onBehalfOf: buyer.address,
+      parts: [{ cluster: "c0", steps: "put a granted" }],
+    };
+    await assert.rejects(client.sendAcross({ ...purchase, confirm: () => false }), {
+      code: "REFUSED_BY_USER",
+    });
+    assert.equal((await client.sendAcross(purchase)).outcome, "committed");
+    assert.deepEqual(writes, ["granted"]);
+  });
 });

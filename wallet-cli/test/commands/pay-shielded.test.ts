@@ -169,6 +169,13 @@ describe("a shielded payment across clusters", () => {
     await assert.rejects(own.sendAcross({ ...purchase, amount: amount + 1n }), {
       message: /fees for merging/,
     });
+    const granted = { ...purchase, amount, feeGranter: alice.address };
+    for (const call of [own.sendAcross, own.pay, own.withdraw]) {
+      await assert.rejects(call(granted), { code: "USAGE", message: /pay their own fee/ });
+    }
+    await assert.rejects(own.sendAcross({ ...purchase, amount, confirm: () => false }), {
+      code: "REFUSED_BY_USER",
+    });
     const earned = await shop.balance();
     const told = await own.sendAcross({ ...purchase, amount });
     assert.deepEqual(
