@@ -88,7 +88,7 @@ describe("the explorer's server", () => {
     removeHome(site);
   });
 
-  it("serves only the page's files, under a CSP without unsafe sources", async () => {
+  it("serves only the page's files, under a CSP whose one unsafe source is WebAssembly", async () => {
     await serve();
     const { body, headers } = await ask("/");
     assert.equal(body, "<title>page</title>");
@@ -96,7 +96,7 @@ describe("the explorer's server", () => {
       String(headers["content-security-policy"]),
       /^default-src 'none'; script-src 'self' 'wasm-unsafe-eval';/,
     );
-    assert.doesNotMatch(String(headers["content-security-policy"]), /unsafe/);
+    assert.doesNotMatch(String(headers["content-security-policy"]), /(?<!'wasm-)unsafe/);
     assert.equal(headers["access-control-allow-origin"], undefined);
     assert.equal((await ask("/assets/../other.js")).status, 404);
   });
