@@ -75,7 +75,7 @@ const byCode: ReadonlyMap<string, string> = new Map([
 /** Drops the advice that only a terminal can follow. */
 function withoutCommands(text: string): string {
   return text
-    .replace(/ \(see `pyralog[^)]*\)/, "")
+    .replaceAll(/ \((?:see `pyralog|use --)[^)]*\)|: `pyralog[^)]*(?=\))/g, "")
     .replace(/[;.] [^;.]*(?:`pyralog | --[a-z]).*$/, "")
     .replace(/, 0x…, or the name of a key of yours$/, " or 0x and 40 digits");
 }

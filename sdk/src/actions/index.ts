@@ -1,4 +1,4 @@
-/** An action is what one transaction does. The CLI, the explorer and programs send the same ones. */
+/** An action is what one transaction does, whether the CLI, a page or a program sends it. */
 export type { Sending, Work as Action } from "#tx";
 export { anyOf, attributeIn, coinOf, coinToWire } from "./action.ts";
 export { callerOf, type Caller, assertOwnBehalf } from "./caller.ts";

@@ -1,6 +1,6 @@
 /** A Cosmos or Ethereum transaction in words. */
 import { decode } from "@ethereumjs/rlp";
-import { emptyBytes, fromBigEndian } from "@pyralog/chain/base";
+import { emptyBytes, fromBigEndian, hexFromBytes } from "@pyralog/chain/base";
 import { txBodyWire, txRawWire, type Any } from "@pyralog/chain/codec";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
 import { nativeCallWords } from "#actions";
@@ -12,6 +12,8 @@ type Spelling = Pick<Chain, "prefix" | "denominations">;
 
 /** The first byte of a Cosmos transaction: the protobuf tag of its body. */
 const cosmosStart = 0x0a;
+/** ERC-20's `transfer(address,uint256)`, up to its address. */
+const transferStart = `a9059cbb${"00".repeat(12)}`;
 
 export function isEthereum(tx: Uint8Array): boolean {
   return tx[0] !== cosmosStart;
@@ -62,6 +64,10 @@ function ethereumWords(found: Pick<FoundTx, "tx" | "data">, chain: Spelling): st
   const denom = chain.denominations[0]?.base ?? "apyr";
   const paid = displayFromAmount({ denom, amount: value }, chain.denominations);
   if (data.length === 0) return `sends ${paid} to ${hexFromAddress(to)}`;
+  if (value === 0n && data.length === 68 && hexFromBytes(data).startsWith(transferStart)) {
+    const [payee, units] = [hexFromAddress(data.slice(16, 36)), fromBigEndian(data.subarray(36))];
+    return `sends ${units} units of the token ${hexFromAddress(to)} to ${payee}`;
+  }
   const other = `calls ${hexFromAddress(to)} with ${data.length} bytes of data`;
   return nativeCallWords({ to, data }, chain) ?? (value === 0n ? other : `${other} and ${paid}`);
 }

@@ -42,6 +42,7 @@ describe("the contracts of pyralog-network/client", () => {
   it("show in the history of both sides, with the fee that was paid", async () => {
     const { alice, poor, client } = holder;
     const [got] = (await client.history(poor.address)).entries;
+    assert.match(got?.summary ?? "", new RegExp(`^sends 5 units of the token ${token} to 0x`));
     assert.deepEqual(got?.movements, [
       { kind: "token", amount: 5n, denom: token, counterparty: alice.address },
     ]);

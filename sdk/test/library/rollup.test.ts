@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, it } from "mocha";
+import { explainError } from "../../src/library/client.ts";
 import { createClient } from "../../src/library/create-client.ts";
 import { accountFromPhrase, createPhrase } from "../../src/library/keys.ts";
 import { payer, RollupChain } from "../client/a-rollup.ts";
@@ -27,6 +28,10 @@ describe("the rollup in pyralog-network/client", () => {
         await client.rollupBalances(account.address, { cacheDirectory }),
         await rollup.balances(),
       );
+      const lacking = await rollup
+        .pay({ to: payer.address, amount: 1n })
+        .then(() => "", explainError);
+      assert.match(lacking, / also has 0\.0+7 PYR in rollup 1\.$/);
       const to = "0x4e59b44847b379578588920cA78FbF26c0B4956C";
       await assert.rejects(rollup.pay({ to, amount: 1n }), { code: "RECIPIENT_CANNOT_PAY" });
     } finally {
