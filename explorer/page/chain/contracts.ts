@@ -31,7 +31,7 @@ const otherStandards: Abi = [
 const [abiBytesMax, symbolLengthMax, valueLengthMax] = [32_000_000, 12, 1_000];
 
 /** The ABIs that the visitor has loaded or forgotten since the page was opened, as JSON. */
-export const ownAbis = signal<ReadonlyMap<string, string | undefined>>(new Map());
+const ownAbis = signal<ReadonlyMap<string, string | undefined>>(new Map());
 const tokens = new Map<string, Promise<Token | undefined>>();
 const decoders = new Map<string, Promise<readonly Decoder[]>>();
 

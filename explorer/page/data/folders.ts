@@ -26,7 +26,7 @@ export type ReadRange = (request: RangeRequest) => Promise<{
 }>;
 
 /** `key` is in base64, as in an entry. */
-export interface Folder {
+interface Folder {
   readonly kind: "folder";
   readonly key: string;
   readonly keyCount: number;

@@ -71,8 +71,9 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "tx_search",
   "validators",
 ]);
-const dataRoute =
-  /^\/api\/data\/(?<route>kv\/(?:range|txn)|watch|sql\/query|shards\/(?:map|list|progress)|auth\/authenticate)$/;
+const dataRoutes =
+  /kv\/(?:range|txn)|watch|sql\/query|shards\/(?:map|list|progress)|auth\/authenticate/;
+const dataRoute = new RegExp(`^/api/data/(?<route>${dataRoutes.source})$`);
 
 export function createExplorerServer(parts: ExplorerParts): RpcServer {
   const handler = new Handler(parts);

@@ -16,7 +16,7 @@ interface Person {
   readonly mnemonic: string;
 }
 
-export const pyr = 10n ** 18n;
+const pyr = 10n ** 18n;
 
 export const proposalText = `## Why
 
