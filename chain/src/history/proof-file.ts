@@ -22,6 +22,8 @@ export interface HistoryAnchor {
   readonly cluster: string;
   /** The block that did. */
   readonly height: number;
+  /** Among the anchors of the log. */
+  readonly number: number;
 }
 
 export interface HistoryProof {
@@ -110,6 +112,7 @@ export function historyProofFromJson(json: unknown): HistoryProof {
       chainId: anchor.text("chainId"),
       cluster: anchor.text("cluster"),
       height: anchor.count("height"),
+      number: anchor.count("number"),
     },
   };
   for (const fields of [file, log, entry, head, anchor]) fields?.end();

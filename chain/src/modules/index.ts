@@ -1,4 +1,11 @@
 /** The core modules. Each has a folder with the same files. */
+export {
+  anchorLimits,
+  anchorWires,
+  breakReasonFault,
+  createAnchorsModule,
+  sizeKeptOf,
+} from "./anchors/index.ts";
 export { accountKeeper, createAuthModule } from "./auth/index.ts";
 export {
   blockBytesCarried,

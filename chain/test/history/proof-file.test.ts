@@ -31,7 +31,7 @@ function aProof(value = bytesFromText("7")) {
     record: { index: 1, entry, ...opening },
     head: { size: 2, root: merkleInnerHash(sibling, historyLeafHash(entry)) },
     path: [sibling],
-    anchor: { chainId: "test", cluster: "operator", height: 9 },
+    anchor: { chainId: "test", cluster: "operator", height: 9, number: 2 },
   };
 }
 

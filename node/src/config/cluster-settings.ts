@@ -2,7 +2,7 @@ import { ok, refused } from "@pyralog/chain/base";
 import { bootstrapSettings } from "./bootstrap/bootstrap-settings.ts";
 import type { ClusterConfig, Config } from "./config.ts";
 import { endpointFromText, etcdSettings } from "./etcd-settings.ts";
-import { count, flag, text, texts, type ReadSetting, type Setting } from "./setting.ts";
+import { count, duration, flag, text, texts, type ReadSetting, type Setting } from "./setting.ts";
 import {
   hostNameFromText,
   peersFromText,
@@ -85,6 +85,14 @@ export function cluster(read: ReadSetting): ClusterConfig {
     ...sizes(read),
     ...publicNames(read),
     ...acrossLimits(read),
+    anchorIntervalMs: read(
+      place,
+      duration("anchor_interval", {
+        initial: "1m",
+        about: 'How often changed history logs are anchored on the chain; "0s" is never.',
+        minMs: 0,
+      }),
+    ),
     ...tlsFiles(read),
     etcd: etcdSettings(read, place),
     bootstrap: bootstrapSettings(read),

@@ -131,6 +131,7 @@ export interface ClusterConfig {
   /** Limits on cross-cluster transactions: the furthest deadline, and locked keys per account. */
   readonly deadlineHeightsMax: number;
   readonly accountKeysMax: number;
+  readonly anchorIntervalMs: number;
   /** The client URLs shown in the member list; derived from `listen` if empty. */
   readonly clientUrls: readonly string[];
   /** Names under which the data port answers HTTP requests, besides its own. */

@@ -9,7 +9,11 @@ import { executionLimits } from "@pyralog/chain/execution";
 import { createGossipLimits } from "@pyralog/chain/gossip";
 import { createMempoolLimits, type MempoolLimits } from "@pyralog/chain/mempool";
 import { snapshotLimits } from "@pyralog/chain/merkle";
-import { blockBytesCarried, storageLimits as dealLimits } from "@pyralog/chain/modules";
+import {
+  anchorLimits,
+  blockBytesCarried,
+  storageLimits as dealLimits,
+} from "@pyralog/chain/modules";
 import { stateSyncLimits } from "@pyralog/chain/state-sync";
 import { createSyncLimits } from "@pyralog/chain/sync";
 import {
@@ -75,6 +79,7 @@ const defaults = {
   "chain/evidence": { ...evidenceLimits, relay: createRelayLimits() },
   "chain/execution": executionLimits,
   "chain/storage": dealLimits,
+  "chain/anchors": anchorLimits,
   "governance/grants": grantLimits,
   "governance/staking": rotationLimits,
   "circuits/totals": totalsLimits,

@@ -10,13 +10,13 @@ import {
   type Module,
   type QueryMethod,
 } from "@pyralog/chain/execution";
-import { accountKeeper, createAuthModule } from "@pyralog/chain/modules";
+import { accountKeeper, createAnchorsModule, createAuthModule } from "@pyralog/chain/modules";
 import { createBankModule, createCoinKeeper, isSendEnabled } from "@pyralog/governance/bank";
 import { createCheckpointsModule } from "@pyralog/governance/checkpoints";
 import { createDistributionModule } from "@pyralog/governance/distribution";
 import { createGovModule } from "@pyralog/governance/gov";
 import { createAuthzModule, createFeegrantModule } from "@pyralog/governance/grants";
-import { createMembershipModule, isAdmitted } from "@pyralog/governance/membership";
+import { clusterKeeper, createMembershipModule, isAdmitted } from "@pyralog/governance/membership";
 import { createStakingKeeper, createStakingModule } from "@pyralog/governance/staking";
 
 const coins = createCoinKeeper(accountKeeper);
@@ -55,6 +55,7 @@ const modules: ReadonlyMap<string, Create> = new Map<string, Create>([
   ["authz", () => createAuthzModule(forGrants)],
   ["feegrant", () => createFeegrantModule(forGrants)],
   ["membership", (version) => createMembershipModule(staking, version)],
+  ["anchors", () => createAnchorsModule(clusterKeeper)],
   ["checkpoints", () => createCheckpointsModule({ staking, bls: nativeBls, crypto: undefined })],
   ["proofkeys", async () => (await import("@pyralog/circuits/proof-keys")).createProofKeysModule()],
   [

@@ -17,6 +17,7 @@ import { fieldsText } from "./unknown.ts";
 import type { Sentence, Speaker } from "./sentence.ts";
 import { shieldedSentences } from "./shielded.ts";
 import { stakingSentences } from "./staking.ts";
+import { anchorSentences } from "./anchors.ts";
 import { storageSentences } from "./storage.ts";
 import { totalsSentences } from "./totals.ts";
 
@@ -44,6 +45,7 @@ const table: ReadonlyMap<string, Sentence> = new Map(
     ...proofKeySentences,
     ...rollupSentences,
     ...storageSentences,
+    ...anchorSentences,
     ...checkpointSentences,
     ...computeSentences,
     ...totalsSentences,

@@ -215,6 +215,7 @@ export function settingsOf(
       .join(","),
     "cluster.laddr": `tcp://127.0.0.1:${node.dataPort}`,
     "sql.postgres_laddr": `tcp://127.0.0.1:${node.postgresPort}`,
+    "cluster.anchor_interval": "2s",
     "cluster.peer_laddr": `tcp://127.0.0.1:${node.raftPort}`,
     "cluster.members":
       members.length === 1

@@ -131,6 +131,22 @@ export const historyErasureWire = message("pyralog.cluster.v1.HistoryErasure", {
 });
 export type HistoryErasure = MessageValue<typeof historyErasureWire>;
 
+/** What the cluster's last look at the chain found for one log. */
+export const historyAnchoringWire = message("pyralog.cluster.v1.HistoryAnchoring", {
+  id: bytes(1),
+  /** The number and size of the log's last anchor; zero if it has none. */
+  number: safeUint64(2),
+  size: safeUint64(3),
+  /**
+   * Empty, or `rolled-back`, `rewritten`, `missing`, `no-funds`, `no-agent`, `no-upgrade` or
+   * `refused`.
+   */
+  problem: string(4),
+  reason: string(5),
+  remedy: string(6),
+});
+export type HistoryAnchoring = MessageValue<typeof historyAnchoringWire>;
+
 export const historyResponseWire = message("pyralog.cluster.v1.HistoryResponse", {
   header: optional(1, responseHeaderWire),
   /** The selected log with its current head; for `List`, those that the user may read. */
@@ -142,6 +158,8 @@ export const historyResponseWire = message("pyralog.cluster.v1.HistoryResponse",
   erasure: optional(6, historyErasureWire),
   /** For `List`: the shards that did not answer. */
   unreachable: strings(7),
+  /** For `List`: of those logs, and of anchored ones that the cluster lacks. */
+  anchoring: repeated(8, historyAnchoringWire),
 });
 export type HistoryResponse = MessageValue<typeof historyResponseWire>;
 

@@ -47,6 +47,7 @@ export class ChainGateway {
   #operator = "";
   #sender: AnswerSender | undefined;
   #isLooking = false;
+  #isUnnamed = false;
   #isAhead = false;
   #complaint = "";
 
@@ -68,6 +69,16 @@ export class ChainGateway {
 
   get accountKey(): AgentKeys["account"] {
     return this.#parts.agentKey.account;
+  }
+
+  /** The current one first. */
+  get accountKeys(): readonly AgentKeys["account"][] {
+    return this.#keys.map(({ account }) => account);
+  }
+
+  /** Whether the last lookup found no cluster that names the agent. */
+  get isUnnamed(): boolean {
+    return this.#isUnnamed;
   }
 
   /** Empty until the registry names the agent. */
@@ -163,6 +174,7 @@ export class ChainGateway {
       validatorKey: engine.node.validatorKey().bytes,
     });
     this.#isLooking = false;
+    this.#isUnnamed = found.kind === "refused";
     if (found.kind === "refused") return this.#complain(found.error.naming);
     const { operator, others } = found.value;
     if (others.length > 0) {

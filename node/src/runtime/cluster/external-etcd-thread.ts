@@ -92,7 +92,7 @@ async function run(order: ClusterOrder): Promise<void> {
     if (call.kind === "links") links.set(call.conditions);
     else if (call.kind === "stop") void stop();
     else if (call.kind === "key") answerKey(call, member).catch(failed);
-    else if (call.kind !== "describe") chain.hear(call);
+    else if (call.kind !== "describe" && call.kind !== "anchors") chain.hear(call);
   });
   tell({ kind: "open" });
 

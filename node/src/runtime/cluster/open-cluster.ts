@@ -1,6 +1,8 @@
 /** What a chain node runs beside the chain: its cluster, and the discovery of other nodes. */
 import type { Crypto } from "@pyralog/chain/crypto";
 import { isClusterUntouched, textFromTcpAddress, type NodeSetup } from "#config";
+import { AnchorSender } from "#federation/anchors";
+import { createAsking } from "#federation/cross-cluster";
 import { endorseNode } from "#federation/discovery";
 import { systemClock, systemTimers, type LinkControl, type LogOptions, type Logs } from "#io";
 import { PortError, type ObservedWire } from "#ports";
@@ -86,6 +88,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     chain === undefined
       ? undefined
       : endorseNode(side.crypto, { agentSecret: chain.agentSecret, chainId, node: nodeKey.peerId });
+  const [ask, isSyncing] = [createAsking(side.engine), (): boolean => side.engine.node.syncing()];
   const cluster = await startCluster({
     setup,
     federation: {
@@ -96,6 +99,7 @@ async function startThread(run: Run, side: ChainSide): Promise<void> {
     log: run.logOptions,
     links,
     chain,
+    anchors: chain && new AnchorSender({ ...gateway, ask, isSyncing, gateway: chain }),
     inDoubt,
     explorer,
     reader,

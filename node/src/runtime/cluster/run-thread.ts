@@ -7,6 +7,7 @@ import { MemberAgent } from "#bootstrap";
 import { featureMetrics, memberIdOf, peerUrl } from "#cluster/machine";
 import { releaseName, textFromPeerAddress, textFromTcpAddress } from "#config";
 import { damageMetrics, openMember, quotaOf, type ClusterMember } from "#cluster/drivers";
+import { anchorMetrics } from "#federation/anchors";
 import {
   Replicator,
   replicationMetrics,
@@ -36,6 +37,7 @@ import { describeCluster, type ClusterDescription } from "./describe-cluster.ts"
 import { tlsFrom } from "./listening.ts";
 import { openDataPort } from "./open-data-port.ts";
 import { openShipper } from "./open-shipper.ts";
+import { ThreadAnchors } from "./thread-anchors.ts";
 import { ThreadChain } from "./thread-chain.ts";
 import {
   portableFrom,
@@ -78,6 +80,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     else if (call.kind === "stop") void stop();
     else if (call.kind === "describe") void describe().then(tellDescription, failed);
     else if (call.kind === "key") tell(answerRead(call, member));
+    else if (call.kind === "anchors") anchors.hear(call);
     else chain.hear(call);
   });
   const tableOptions = { log, bufferBytes, isVerifiedLazily: true, freesGradually: true };
@@ -103,6 +106,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   });
   const ports = { clock: systemClock, timers: systemTimers, entropy: systemEntropy };
   const replicator = new Replicator({ ...ports, member, network: federation.network, log, failed });
+  const anchors = new ThreadAnchors({ order, member, replicator, log, tell });
   const secured = tlsFrom(order.config, log);
   relayMetrics({ member, replicator, shipper, certificates: certificateMetrics(secured) }, "");
   const describe = describeCluster({ member, replicator, federation });
@@ -114,6 +118,7 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   tell({ kind: "open" });
 
   async function stop(): Promise<void> {
+    anchors.close();
     replicator.close();
     await Promise.all([dataPort.close(), federation.stop()]);
     await shipper?.stop();
@@ -139,6 +144,7 @@ function relayMetrics(
     backupMetrics(parts.shipper?.status) +
     shardMoveMetrics(parts.member.machine) +
     shardCommitMetrics(parts.replicator.sharding.transactions.recovery.inDoubt.length) +
+    anchorMetrics(parts.replicator.sharding.history.anchoring) +
     damageMetrics(parts.member.damage) +
     parts.certificates() +
     featureMetrics(parts.member.machine.features);

@@ -2,7 +2,8 @@
 import { dirname } from "node:path";
 import { Worker } from "node:worker_threads";
 import { textFromTcpAddress, type DataSetup, type NodeSetup } from "#config";
-import type { ChainGateway } from "#federation/cross-cluster";
+import type { AnchorChain } from "#federation/anchors";
+import type { ChainGateway, ChainRequest } from "#federation/cross-cluster";
 import type { ClusterView } from "#failover";
 import type { InDoubtCount } from "../metrics/in-doubt-count.ts";
 import type { MetricsRegistry } from "../metrics/metrics.ts";
@@ -12,6 +13,7 @@ import type { FederationOrder } from "../federation/federation-order.ts";
 import type { ClusterReader } from "../storage/cluster-reader.ts";
 import { checkCache } from "./check-cache.ts";
 import type { ClusterDescription, ClusterSource } from "./describe-cluster.ts";
+import { answerAnchors, type AnchorRequest } from "./thread-anchors.ts";
 import {
   errorFromPortable,
   type ClusterCall,
@@ -32,6 +34,7 @@ interface Parts {
   readonly links: LinkControl;
   /** Undefined if the cluster takes no part in cross-cluster transactions. */
   readonly chain: ChainGateway | undefined;
+  readonly anchors?: AnchorChain | undefined;
   readonly inDoubt: InDoubtCount;
   readonly explorer: ClusterSource;
   readonly reader?: ClusterReader;
@@ -64,6 +67,11 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
     if (parts.setup.etcd === undefined) parts.explorer.describe = () => describe(thread);
     parts.reader?.connect(call);
   };
+  const askChain = async (request: AnchorRequest | ChainRequest): Promise<void> => {
+    if (request.kind === "anchors") return call(await answerAnchors(request, parts.anchors));
+    if (request.kind === "status") parts.inDoubt.set(request.status.inDoubt);
+    return parts.chain?.hear(request, call);
+  };
   return new Promise((resolve, reject) => {
     let isOpen = false;
     const fail = (error: unknown): void => {
@@ -78,8 +86,7 @@ export function startCluster(parts: Parts): Promise<RunningCluster> {
       if (event.kind === "peers") return suggest(event.discovered);
       if (event.kind === "described") return undefined;
       if (event.kind === "key") return parts.reader?.hear(event);
-      if (event.kind === "status") parts.inDoubt.set(event.status.inDoubt);
-      if (event.kind !== "open") return void parts.chain?.hear(event, call).catch(parts.failed);
+      if (event.kind !== "open") return void askChain(event).catch(parts.failed);
       connect();
       isOpen = true;
       resolve({ stop });

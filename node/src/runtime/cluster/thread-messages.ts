@@ -8,6 +8,7 @@ import { StorageError } from "#storage";
 import type { ChainCall, ChainRequest } from "#federation/cross-cluster";
 import type { ClusterView } from "#failover";
 import type { ClusterDescription } from "./describe-cluster.ts";
+import type { AnchorAnswer, AnchorRequest } from "./thread-anchors.ts";
 import type { FederationOrder } from "../federation/federation-order.ts";
 import type { ReadAnswer, ReadCall } from "../storage/cluster-reader.ts";
 
@@ -40,6 +41,7 @@ export type ClusterCall =
   | { readonly kind: "describe" }
   | { readonly kind: "links"; readonly conditions: LinkConditions }
   | ReadCall
+  | AnchorAnswer
   | ChainCall;
 
 export type ClusterEvent =
@@ -50,6 +52,7 @@ export type ClusterEvent =
   | { readonly kind: "members"; readonly view: ClusterView; readonly peers: readonly NodeAddress[] }
   | { readonly kind: "failed"; readonly error: PortableError }
   | ReadAnswer
+  | AnchorRequest
   | ChainRequest;
 
 /** An error in a form that survives passing between threads. */

@@ -13,6 +13,7 @@ import {
   accountKeeper,
   consensusKeeper,
   createAcrossModule,
+  createAnchorsModule,
   createAuthModule,
   createConsensusModule,
   createNetworkModule,
@@ -121,6 +122,7 @@ const lines: readonly Line[] = [
   { name: "authz", version: 1, create: ({ grants }) => createAuthzModule(grants) },
   { name: "feegrant", version: 1, create: ({ grants }) => createFeegrantModule(grants) },
   { name: "totals", version: 1, create: createTotalsModule },
+  { name: "anchors", version: 1, create: ({ across }) => createAnchorsModule(across.clusters) },
 ];
 
 /** The module versions that each named upgrade brings to chains that began earlier. */
@@ -188,6 +190,7 @@ const upgrades: ReadonlyMap<string, ModuleVersions> = new Map([
       ["storage", 2],
       ["authz", 1],
       ["feegrant", 1],
+      ["anchors", 1],
       ["across", 3],
       ["shielded", 3],
       ["totals", 1],

@@ -65,6 +65,25 @@ describe("a history on shards", () => {
   );
 
   it(
+    "lists through any node what the root knows of anchoring, for the logs that a user may read",
+    threeShards(async ({ c0, c2 }) => {
+      await addUsers(c0);
+      const root = portOf(c0, "root");
+      const logs = [await enable(root, "b"), await enable(root, "d")];
+      c0.replicator.sharding.history.anchoring = logs.map(({ id }, at) =>
+        Object.assign(etcd.historyAnchoringWire.empty(), { id, size: at + 1 }),
+      );
+      for (const [user, sizes] of Object.entries({ root: [1, 2], ann: [1] })) {
+        const { anchoring } = await portOf(c2, user).call(historyMethods.list, {});
+        assert.deepEqual(
+          anchoring.map(({ size }) => size),
+          sizes,
+        );
+      }
+    }),
+  );
+
+  it(
     "is read with the key's permission, and changed by root alone",
     threeShards(async ({ c0, c2 }) => {
       await addUsers(c0);

@@ -8,16 +8,18 @@ import { attempt, locked } from "../parts.ts";
 import type { ShardLinks } from "./shard-links.ts";
 
 export class ShardHistory {
+  /** Set by whatever anchors the logs: on shards, in the root's members. */
+  anchoring: readonly etcd.HistoryAnchoring[] = [];
   readonly #links: ShardLinks;
 
   constructor(links: ShardLinks) {
     this.#links = links;
     links.handle("history", async (body) => {
-      const { member, clock } = links.parts;
+      const { clock } = links.parts;
       const call = historyCallWire.decode(body);
       // The deletion of an erased record must follow what its client has seen.
       if (call.erase !== undefined) await clock.advance(clock.floor);
-      const response = await answerHistory(member, call);
+      const response = await this.#answer(call);
       const header = { ...etcd.responseHeaderWire.empty(), revision: BigInt(clock.floor) };
       return etcd.historyResponseWire.encode({ ...response, header });
     });
@@ -27,7 +29,7 @@ export class ShardHistory {
   call(call: HistoryCall): Promise<etcd.HistoryResponse> {
     const links = this.#links;
     const { parts } = links;
-    if (!links.shards.isUnified) return answerHistory(parts.member, call);
+    if (!links.shards.isUnified) return this.#answer(call);
     const key = keyOfCall(call);
     if (key === undefined) return this.#list();
     const from = latin1FromBytes(key);
@@ -36,6 +38,11 @@ export class ShardHistory {
       return this.#ask(defined(piece, "each key has a shard").shard, { call, endMs });
     };
     return parts.retried(locked, () => links.routed(ask));
+  }
+
+  async #answer(call: HistoryCall): Promise<etcd.HistoryResponse> {
+    const response = await answerHistory(this.#links.parts.member, call);
+    return keyOfCall(call) === undefined ? { ...response, anchoring: this.anchoring } : response;
   }
 
   /** At the moment of its handover, a moving log may be on neither shard. */
@@ -50,6 +57,7 @@ export class ShardHistory {
     return {
       ...etcd.historyResponseWire.empty(),
       logs: logs.toSorted((one, other) => compareBytes(one.prefix, other.prefix)),
+      anchoring: answers.flatMap((answer) => answer?.anchoring ?? []),
       unreachable: shards.filter((_, at) => answers[at] === undefined).map(({ name }) => name),
     };
   }
