@@ -3,6 +3,7 @@
  * the cluster through a `HistoryPort`, so they run over gRPC and in a page alike.
  */
 export { auditHistory, type Audit, type AuditOptions } from "./audit.ts";
+export { authorOf, changeFrom, type Change } from "./change.ts";
 export { changesOf, headOfProof, proveChange, type KnownHead } from "./changes.ts";
 export type { Finding } from "./findings.ts";
 export { enableHistory, eraseHistory, type Erased } from "./manage.ts";

@@ -11,7 +11,13 @@ export { acrossTypes } from "./across.ts";
 export { connectData, type DataClient, type DataOptions } from "./data.ts";
 export type { SqlOptions, SqlResult } from "./sql.ts";
 export type { Conditions, FindOptions, Found } from "./find.ts";
-export type { Change, HistoryAudit, HistoryClient, HistoryLog } from "./history-log.ts";
+export type {
+  AnchorOptions,
+  Change,
+  HistoryAudit,
+  HistoryClient,
+  HistoryLog,
+} from "./history-log.ts";
 export type { Table, TableChanges, TableClient } from "./tables.ts";
 export type * from "./types.ts";
 
@@ -34,5 +40,6 @@ export async function connect(url: string, options: ConnectOptions = {}): Promis
     (await createClient(await atHead())).balance(address);
   const verifyTotal: Client["verifyTotal"] = async (...asked) =>
     (await createClient(await atHead())).verifyTotal(...asked);
-  return { ...client, balance, verifyTotal };
+  const anchors: Client["anchors"] = async () => (await import("#anchors")).openAnchors(atHead);
+  return { ...client, anchors, balance, verifyTotal };
 }

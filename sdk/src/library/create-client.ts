@@ -50,6 +50,7 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
     across: (request) => createAcrossMessage(contextOf(rpc), request),
     sendAcross: (request) => sendAcross(contextOf(rpc, request), request),
     waitAcross: (hash) => waitAcross(contextOf(rpc), hash),
+    anchors: async () => (await import("#anchors")).openAnchors(() => Promise.resolve(rpc)),
     grants: async () => (await import("#grants")).openGrants(rpc),
     async rollup(account, options) {
       assertAccount(account);

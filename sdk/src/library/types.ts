@@ -2,6 +2,7 @@ import type { Id, Sending } from "#actions";
 import type { Contracts } from "#contracts";
 import type { FinalityOptions, FinalityProof } from "#finality";
 import type { Governance } from "#governance";
+import type { Anchors } from "#anchors";
 import type { Grants } from "#grants";
 import type { HistoryOptions, HistoryPage } from "#history";
 import type { Staking } from "#staking";
@@ -27,6 +28,7 @@ export type {
 } from "#governance";
 export type { HistoryEntry, HistoryOptions, HistoryPage, Movement, MovementKind } from "#history";
 export type { StakeRequest, Stakes, Staking, StakingTerms, Validator } from "#staking";
+export type { Anchor, AnchoredLog, Anchors, HistoryBreak, VerifiedChange } from "#anchors";
 export type { Allowance, AllowanceTerms, Grant, Grants, GrantTerms } from "#grants";
 export type { ShieldedHistory, ShieldedNote, ShieldedPayment };
 export type { PublishedTotal, VerifiedTotal, VerifyTotalOptions };
@@ -125,6 +127,8 @@ export interface Client {
   sendAcross(request: AcrossTransaction): Promise<AcrossOutcome>;
   /** Waits for the outcome of the cross-cluster transaction with this hash. */
   waitAcross(hash: string): Promise<AcrossOutcome>;
+  /** Anchored history logs, and proofs of their changes. */
+  anchors(): Promise<Anchors>;
   /** Permissions and fee allowances between accounts. */
   grants(): Promise<Grants>;
   /** The balances of any address in the rollups, from chain data. It needs no key. */

@@ -1,8 +1,9 @@
 import type { Command } from "commander";
 import { atPlace, placeIn } from "./data-place.ts";
-import { givenIn, run, textsIn } from "./run.ts";
+import { givenIn, run, textsIn, type OwnOptions } from "./run.ts";
 
 const revision = "--revision <n>";
+const cluster = ["--cluster <name>", "the cluster that must have anchored the log"] as const;
 const collect = (text: string, texts: readonly string[] = []): string[] => [...texts, text];
 
 export function defineHistory(group: Command): void {
@@ -33,6 +34,7 @@ export function defineHistory(group: Command): void {
       ),
     );
   defineProofs(group);
+  defineAnchors(group);
   atPlace(group.command("erase <key>"))
     .description("delete a record, and remove its values from the log for good")
     .option("--compact", "also compact the store, which ends reads of all older revisions")
@@ -44,10 +46,11 @@ export function defineHistory(group: Command): void {
 }
 
 function defineProofs(group: Command): void {
-  atPlace(group.command("prove <key>"))
+  withAnchor(group.command("prove <key>"))
     .description("write a proof of a key's last change")
     .option(revision, "the last change up to this revision")
     .option("--no-value", "prove only who changed the key, and when")
+    .option("--anchor-wait <seconds>", "how long to wait for the change's anchor (default: 90)")
     .option("--output <file>", "- is standard output (default: history-LOG-ENTRY.json)")
     .action(
       run(({ commands, context, args: [key = ""], own }) =>
@@ -56,12 +59,14 @@ function defineProofs(group: Command): void {
           revision: givenIn(own["revision"]),
           withoutValue: own["value"] === false,
           output: givenIn(own["output"]),
+          wait: givenIn(own["anchorWait"]),
+          ...anchorIn(own),
           ...placeIn(own),
         }),
       ),
     );
-  atPlace(group.command("audit <prefix>"))
-    .description("replay a log, and compare it with the records")
+  withAnchor(group.command("audit <prefix>"))
+    .description("replay a log, and compare it with its anchor and the records")
     .option(
       "--against <file>",
       "an earlier proof that the log must extend; may be repeated",
@@ -69,7 +74,49 @@ function defineProofs(group: Command): void {
     )
     .action(
       run(({ commands, context, args: [prefix = ""], own }) =>
-        commands.auditLog(context, { prefix, against: textsIn(own["against"]), ...placeIn(own) }),
+        commands.auditLog(context, {
+          prefix,
+          against: textsIn(own["against"]),
+          ...anchorIn(own),
+          ...placeIn(own),
+        }),
       ),
     );
+}
+
+function defineAnchors(group: Command): void {
+  group
+    .command("verify <file>")
+    .description("check a proof against the chain; with --trust, by the light client")
+    .option(...cluster)
+    .action(
+      run(({ commands, context, args: [file = ""], own }) =>
+        commands.verifyProofFile(context, { file, cluster: givenIn(own["cluster"]) }),
+      ),
+    );
+  atPlace(group.command("break <prefix>"))
+    .description("as the operator, declare in public that a log has lost anchored changes")
+    .requiredOption("--reason <text>", "stays on the chain for good")
+    .action(
+      run(({ commands, context, args: [prefix = ""], own }) =>
+        commands.declareBreak(context, {
+          prefix,
+          reason: givenIn(own["reason"]) ?? "",
+          ...placeIn(own),
+        }),
+      ),
+    );
+}
+
+function withAnchor(command: Command): Command {
+  return atPlace(command)
+    .option(...cluster)
+    .option("--no-anchor", "do without the chain, and take the cluster's word for the log's head");
+}
+
+function anchorIn(own: OwnOptions): {
+  readonly usesAnchor: boolean;
+  readonly cluster: string | undefined;
+} {
+  return { usesAnchor: own["anchor"] !== false, cluster: givenIn(own["cluster"]) };
 }

@@ -25,7 +25,7 @@ export async function enableLog(
 }
 
 export async function listLogs(context: Context, place: DataPlace): Promise<void> {
-  const { logs, unreachable } = await onHistory(context, {
+  const { logs, unreachable, anchoring } = await onHistory(context, {
     place,
     needs: "read on a logged prefix",
     work: (port) => port.call(historyMethods.list, {}),
@@ -34,18 +34,37 @@ export async function listLogs(context: Context, place: DataPlace): Promise<void
     context.output.say(`warning: the shard ${plain(shard)} does not answer; its logs are missing`);
   }
   const hasShards = logs.some(({ shard }) => shard !== "");
+  const standings = new Map(anchoring.map((one) => [hexFromBytes(one.id), one]));
   const rows = logs.map(({ prefix, size, bytes, state, id, shard }) => [
     plain(shown(prefix)),
     size.toLocaleString("en-US"),
+    standings.get(hexFromBytes(id))?.size.toLocaleString("en-US") ?? "-",
     bytes.toLocaleString("en-US"),
     state,
     hexFromBytes(id),
     ...(hasShards ? [shard] : []),
   ]);
-  const heads = ["prefix", "entries", "bytes", "state", "id", ...(hasShards ? ["shard"] : [])];
+  const heads = [
+    "prefix",
+    "entries",
+    "anchored",
+    "bytes",
+    "state",
+    "id",
+    ...(hasShards ? ["shard"] : []),
+  ];
   const text =
     rows.length === 0
       ? "no logs that you may read; `pyralog history enable` starts one"
       : tableFromRows(heads, rows);
-  context.output.answer({ json: { logs: logs.map(logJson), unreachable }, text });
+  const problems = [...standings].flatMap(([id, { problem, reason, remedy }]) => {
+    const log = logs.find((one) => hexFromBytes(one.id) === id);
+    const name = log === undefined ? `the log ${id}` : shown(log.prefix);
+    return problem === "" ? [] : [plain(`${name} cannot be anchored: ${reason}; ${remedy}`)];
+  });
+  const anchors = [...standings].map(([id, standing]) => Object.assign({}, standing, { id }));
+  context.output.answer({
+    json: { logs: logs.map(logJson), unreachable, anchoring: anchors },
+    text: [text, ...problems].join("\n"),
+  });
 }

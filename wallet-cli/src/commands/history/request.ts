@@ -4,7 +4,7 @@ import type { etcd } from "@pyralog/chain/codec";
 import type { JsonObject } from "@pyralog/chain/types";
 import { usage } from "@pyralog/sdk/context";
 import { bytesJson, historyPortOf, onNode, shown, type DataPlace } from "@pyralog/sdk/data";
-import type { HistoryPort } from "@pyralog/sdk/history-log";
+import { authorOf, type HistoryPort } from "@pyralog/sdk/history-log";
 import { plain } from "@pyralog/sdk/text";
 import type { Context } from "../context.ts";
 
@@ -77,14 +77,8 @@ export function changeText(record: etcd.HistoryRecord, missing = "erased"): stri
       : "";
   const change = `${entry.kind} ${shown(entry.key)}${value}`;
   return plain(
-    `revision ${entry.revision}  ${timeText(entry.timeMs)}  ${authorText(entry)}  ${change}`,
+    `revision ${entry.revision}  ${timeText(entry.timeMs)}  ${authorOf(entry)}  ${change}`,
   );
-}
-
-function authorText({ origin, source, user }: etcd.HistoryEntry): string {
-  if (origin === "client") return user === "" ? "anonymous" : `user ${user}`;
-  const named = source === "" ? origin : `${origin} ${source}`;
-  return user === "" ? named : `${named} (user ${user})`;
 }
 
 function timeText(timeMs: number): string {

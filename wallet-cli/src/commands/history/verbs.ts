@@ -6,3 +6,5 @@ export const showChanges = later(async () => (await import("./changes.ts")).show
 export const proveKey = later(async () => (await import("./prove.ts")).proveKey);
 export const auditLog = later(async () => (await import("./audit.ts")).auditLog);
 export const eraseKey = later(async () => (await import("./erase.ts")).eraseKey);
+export const verifyProofFile = later(async () => (await import("./verify.ts")).verifyProofFile);
+export const declareBreak = later(async () => (await import("./break.ts")).declareBreak);

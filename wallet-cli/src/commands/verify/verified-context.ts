@@ -19,6 +19,8 @@ const provable: readonly string[] = [
   "cluster list",
   "cluster show",
   "rollup verify-transition",
+  "history verify",
+  "history audit",
   "proof finality",
   "proof verify",
 ];
@@ -27,7 +29,8 @@ const provable: readonly string[] = [
 export async function verifiedContext(context: Context, command: string): Promise<Context> {
   const { options, prompter } = context;
   const { verify, trust, trustPeriod, witness: witnesses } = options;
-  if (verify !== true) throw usage("--trust, --trust-period and --witness need --verify");
+  if (verify !== true && command !== "history verify")
+    throw usage("--trust, --trust-period and --witness need --verify");
   if (!provable.includes(command)) {
     const message = `--verify cannot prove \`${command}\`; it proves ${provable.join(", ")}`;
     throw new VerifyError({ code: "NOT_PROVABLE", message });
