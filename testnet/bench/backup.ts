@@ -1,28 +1,21 @@
 /** The CPU that three members spend per put with an encrypted backup to S3, and without one. */
-import { execFileSync, spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { fileURLToPath } from "node:url";
 import { bech32FromBytes } from "@pyralog/chain/crypto";
 import { startSeaweed } from "../test/judge/backup/seaweed.ts";
-import { Client } from "./cluster/client.ts";
 import { puts } from "./cluster/loads.ts";
+import {
+  microsOf,
+  onSide,
+  startSide,
+  stopSides,
+  untilReady,
+  type Side,
+} from "./cluster/three-members.ts";
 import { median, type Figure } from "./measure.ts";
 
-import { cpuMicrosOf } from "./network/usage.ts";
-
-interface Member {
-  readonly child: ChildProcess;
-  readonly exited: Promise<unknown>;
-  readonly port: number;
-}
-
-type Side = readonly Member[];
-
-const program = fileURLToPath(new URL("../../node/bin/pyralogd.js", import.meta.url));
 const basePort = 24_656;
 const count = 30_000;
 const rounds = 3;
@@ -48,42 +41,9 @@ export async function run(report: (figure: Figure) => void): Promise<void> {
     for (const member of sides.flat()) await untilReady(member);
     report(await compare(sides));
   } finally {
-    for (const { child } of sides.flat()) child.kill();
-    await Promise.all(sides.flat().map(({ exited }) => exited));
+    await stopSides(sides);
     await seaweed.stop();
     rmSync(directory, { recursive: true, force: true });
-  }
-}
-
-/** A member has its data port, its peer port and its metrics port in a row. */
-function startSide(
-  directory: string,
-  side: { readonly port: number; readonly settings: Readonly<Record<string, string>> },
-): Side {
-  const ports = [0, 10, 20].map((offset) => side.port + offset);
-  const words = (port: number): string[] => [program, "--home", join(directory, String(port))];
-  const peers = ports.map((port) => {
-    const flags = Object.entries({
-      ...side.settings,
-      mode: "single",
-      "cluster.laddr": `tcp://127.0.0.1:${port}`,
-      "cluster.peer_laddr": `tcp://127.0.0.1:${port + 1}`,
-      "instrumentation.prometheus_listen_addr": `tcp://127.0.0.1:${port + 2}`,
-    }).map(([key, value]) => `--${key}=${value}`);
-    const made = execFileSync(process.execPath, [...words(port), "init", "--json", ...flags]);
-    return `${JSON.parse(String(made)).nodeId}@127.0.0.1:${port + 1}`;
-  });
-  return ports.map((port) => {
-    const start = [...words(port), "start", `--cluster.members=${peers.join()}`];
-    const child = spawn(process.execPath, start, { stdio: "ignore" });
-    return { child, exited: once(child, "exit"), port };
-  });
-}
-
-async function untilReady({ child, port }: Member): Promise<void> {
-  while ((await fetch(`http://127.0.0.1:${port}/readyz`).catch(() => undefined))?.ok !== true) {
-    if (child.exitCode !== null) throw new Error(`the member of port ${port} does not start`);
-    await sleep(200);
   }
 }
 
@@ -93,7 +53,7 @@ async function compare(sides: readonly Side[]): Promise<Figure> {
   // The first round warms up the JIT compiler.
   for (let round = 0; round <= rounds; round++) {
     const before = sides.map(microsOf);
-    await Promise.all(sides.map(load));
+    await Promise.all(sides.map((side) => onSide(side, (client) => puts.run(client, count))));
     const endMs = Date.now();
     await sleep(shipMs);
     while ((await shippedMsOf(sides[1])) < endMs) await sleep(500);
@@ -109,19 +69,6 @@ async function compare(sides: readonly Side[]): Promise<Figure> {
     unit: "×",
     compared: `${on} µs with, ${off} µs without; rounds ${spread}`,
   };
-}
-
-async function load(side: Side): Promise<void> {
-  const client = new Client(side.map(({ port }) => `http://127.0.0.1:${port}`));
-  await puts.run(client, count).finally(() => client.close());
-}
-
-function microsOf(side: Side): number {
-  // The node is the launcher's only child.
-  const pids = side.map(({ child: { pid } }) =>
-    Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/children`, "utf8"), 10),
-  );
-  return pids.reduce((sum, pid) => sum + cpuMicrosOf(pid), 0);
 }
 
 async function shippedMsOf(side: Side = []): Promise<number> {

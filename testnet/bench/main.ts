@@ -21,6 +21,7 @@ const benches = new Map<string, () => Promise<{ readonly run: Bench }>>([
   ["ingest", () => import("./ingest.ts")],
   ["import", () => import("./import.ts")],
   ["backup", () => import("./backup.ts")],
+  ["history", () => import("./history.ts")],
   ["restart", () => import("./restart.ts")],
   ["large", () => import("./large.ts")],
   ["governance", () => import("./governance.ts")],

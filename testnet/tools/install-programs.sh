@@ -40,5 +40,6 @@ bin=$PWD/.bin
 [ -x "$bin/h2spec" ] ||
   (cd h2spec && go build -o "$bin/h2spec" github.com/summerwind/h2spec/cmd/h2spec)
 [ -x "$bin/ics23-referee" ] || (cd ics23-referee && go build -o "$bin/ics23-referee" .)
+(cd log-referee && go build -o "$bin/log-referee" .)
 (cd ../../circuits/native && go build -o "$bin/pyralog-prover" .)
 ls "$bin"
