@@ -82,6 +82,11 @@ describe("the examples", function () {
     assert.match(printed, /read 2 by the index on customer: .*'\/invoices\/1'/s);
   });
 
+  it("keep a history, and audit it", async () => {
+    const printed = await run("history.js");
+    assert.match(printed, /: put 120\n.*: put 100\n6 entries, 2 erased, 0 findings\n$/);
+  });
+
   it("watch a prefix", async () => {
     const printed = (await run("watch.js")).replaceAll(/^revision \d+: /gm, "");
     assert.equal(printed, "/jobs/42 = queued\n/jobs/42 = running\n/jobs/42 deleted\n");

@@ -114,7 +114,7 @@ export class Applier {
     for (let steps = 0; steps < clusterLimits.applySliceSteps; steps++) {
       const step = this.#state.change(() => work.next());
       if (step.done === true) return step.value;
-      if (this.#clock.monotonicMs() >= endMs || this.#state.machine.storage.isBacklogged) break;
+      if (this.#clock.monotonicMs() >= endMs || this.#state.isBacklogged) break;
     }
     return undefined;
   }
@@ -130,7 +130,7 @@ export class Applier {
       };
       const relieve = (): Promise<void> => this.#pacing.stalled(this.#state.relieve());
       const paused = this.#timers.pause();
-      const { isBacklogged } = this.#state.machine.storage;
+      const { isBacklogged } = this.#state;
       const ready = isBacklogged ? paused.then(relieve) : paused;
       // A save waits for this very promise, and so resumes before the caller's next batch.
       const applying = ready.then(resume);
@@ -142,8 +142,7 @@ export class Applier {
 
   /** Short entries never yield, but a batch of them may read and change many pages. */
   get #isPauseDue(): boolean {
-    const { storage } = this.#state.machine;
-    return storage.cache.isPauseDue() || storage.isBacklogged;
+    return this.#state.machine.storage.cache.isPauseDue() || this.#state.isBacklogged;
   }
 
   *#applyAll(entries: readonly Entry[]): Applying {

@@ -28,6 +28,7 @@ import { Partitions, partitionTableWire } from "#cluster/partitions";
 import type { Entropy } from "#ports";
 import type { ConfState, Entry, EntryId, Snapshot } from "#cluster/raft";
 import type { Staged } from "#cluster/stores";
+import { clusterLimits } from "./limits.ts";
 import { loadMachine, type LoadParts } from "./load-machine.ts";
 import { foundedLineage, lineageWire, type Lineage } from "./membership/lineage.ts";
 import { writeChanges } from "./write-changes.ts";
@@ -221,15 +222,27 @@ export class SavedState {
     const writes = joined([[{ key: aboutKey, value: aboutWire.encode(about) }], changes.writes]);
     this.#writing = this.#write({ ...changes, writes });
     await this.#writing;
+    this.#writing = undefined;
     this.#savedLevel = level;
     return { place, confState, partitions: new Partitions(table) };
+  }
+
+  /** Whether entries should wait for `relieve`. */
+  get isBacklogged(): boolean {
+    return this.machine.storage.isBacklogged || this.#isHistoryBacklogged;
+  }
+
+  /** A history's entries cannot be written ahead, so only the checkpoint in progress frees any. */
+  get #isHistoryBacklogged(): boolean {
+    const bytesMax = 2 * clusterLimits.checkpointBytes;
+    return this.#writing !== undefined && this.machine.history.unsavedBytes > bytesMax;
   }
 
   /** Back pressure: frees some memory, even within an entry. Call while `applying` is set. */
   async relieve(): Promise<void> {
     const hasBlocks = this.#savedLevel >= featureLevel.recovery;
     await this.#write(this.change(() => this.machine.storage.takeAhead({ hasBlocks })));
-    await (hasBlocks ? undefined : this.#writing);
+    await (hasBlocks && !this.#isHistoryBacklogged ? undefined : this.#writing);
   }
 
   #write(changes: UnsavedIndex): Promise<void> {

@@ -1,6 +1,6 @@
 /** The table entries of all logs, under those that the next checkpoint writes. */
-import { bytesFromLatin1 } from "@pyralog/chain/base";
-import { joined, type CommittedValues } from "#cluster/mvcc";
+import { bytesFromLatin1, emptyBytes } from "@pyralog/chain/base";
+import { joined, type CommittedValues, type KeyRange } from "#cluster/mvcc";
 import { EntryStore } from "#cluster/tables";
 import type { TableWrite } from "#ports";
 
@@ -11,8 +11,11 @@ type Changes = Map<string, Uint8Array | undefined>;
 const changeBytes = 150;
 
 export class LogTable {
-  /** Names without values, which are read in order. */
-  readonly keyIndex: EntryStore;
+  /** The key index: names without values, which are read in order. */
+  readonly #index: EntryStore;
+  /** New names of the index. Sorting them would slow a put, so only a read does it. */
+  #names: string[] = [];
+  #savingNames: readonly string[] = [];
   readonly #committed: CommittedValues;
   #unsaved: Changes = new Map();
   #saving: Changes = new Map();
@@ -20,11 +23,11 @@ export class LogTable {
 
   constructor(committed: CommittedValues) {
     this.#committed = committed;
-    this.keyIndex = new EntryStore(committed);
+    this.#index = new EntryStore(committed);
   }
 
   get unsavedBytes(): number {
-    return this.#unsavedBytes + this.keyIndex.unsavedBytes;
+    return this.#unsavedBytes + this.#index.unsavedBytes;
   }
 
   get(name: string): Uint8Array | undefined {
@@ -38,15 +41,41 @@ export class LogTable {
     this.#unsavedBytes += changeBytes + (value?.length ?? 0);
   }
 
+  addName(name: string): void {
+    this.#names.push(name);
+    this.#unsavedBytes += changeBytes + name.length;
+  }
+
+  removeName(name: string): void {
+    this.#sorted().set(name, undefined);
+  }
+
+  names(range: KeyRange): ReturnType<EntryStore["within"]> {
+    return this.#sorted().within(range);
+  }
+
   takeWrites(): ReturnType<EntryStore["takeWrites"]> {
     [this.#saving, this.#unsaved, this.#unsavedBytes] = [this.#unsaved, new Map(), 0];
-    const index = this.keyIndex.takeWrites();
+    [this.#savingNames, this.#names] = [this.#names, []];
+    const index = this.#index.takeWrites();
     const saved = (): void => {
       index.saved();
-      this.#saving = new Map();
+      [this.#saving, this.#savingNames] = [new Map(), []];
     };
-    return { writes: joined([index.writes, writesOf(this.#saving)]), saved };
+    const parts = [index.writes, writesOfNames(this.#savingNames), writesOf(this.#saving)];
+    return { writes: joined(parts), saved };
   }
+
+  #sorted(): EntryStore {
+    for (const name of this.#savingNames) this.#index.set(name, "");
+    for (const name of this.#names) this.#index.set(name, "");
+    [this.#savingNames, this.#names] = [[], []];
+    return this.#index;
+  }
+}
+
+function* writesOfNames(names: readonly string[]): Generator<TableWrite, undefined> {
+  for (const name of names) yield { key: bytesFromLatin1(name), value: emptyBytes };
 }
 
 function* writesOf(changes: Changes): Generator<TableWrite, undefined> {

@@ -54,7 +54,7 @@ export class StoredLog {
     this.#open.push(isLarge ? { leaf, opening: emptyBytes, isLarge, reach } : entry);
     this.#isOpenSaved = false;
     const name = indexName(home, { key, revision, index });
-    this.#table.keyIndex.set(name, "");
+    this.#table.addName(name);
     this.bytes += leaf.length + opening.length + name.length + entryOverheadBytes;
     this.tree.append(merkleLeafHash(leaf), this.#keepNode);
     if (this.#open.length < blockEntries) return;
@@ -99,8 +99,7 @@ export class StoredLog {
 
   /** @yields the names of the key index in the range, each with its entry's index */
   *indexed(names: KeyRange): Generator<{ name: string; index: number }, undefined> {
-    for (const [name] of this.#table.keyIndex.within(names))
-      yield { name, index: indexOfName(name) };
+    for (const [name] of this.#table.names(names)) yield { name, index: indexOfName(name) };
   }
 
   readonly subtreeHash: SubtreeHash = (level, index) => {
@@ -151,7 +150,7 @@ export function removeBlock(
   for (const [at, { leaf, isLarge }] of blockWire.decode(encoded).entries.entries()) {
     const index = block * blockEntries + at;
     const { key, revision } = etcd.historyEntryWire.decode(leaf);
-    table.keyIndex.set(indexName(home, { key: latin1FromBytes(key), revision, index }), undefined);
+    table.removeName(indexName(home, { key: latin1FromBytes(key), revision, index }));
     if (isLarge) table.set(openingName(home, index), undefined);
   }
   table.set(blockName(home, block), undefined);
