@@ -17,7 +17,7 @@ import {
 } from "./anchors.ts";
 import { entriesText, keyFrom, logJson, onHistory } from "./request.ts";
 
-interface Words extends DataPlace, AnchorWords {
+export interface Words extends DataPlace, AnchorWords {
   readonly prefix: string;
   readonly against: readonly string[];
 }

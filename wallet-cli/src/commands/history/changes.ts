@@ -5,7 +5,7 @@ import { changesOf, type HistoryPort } from "@pyralog/sdk/history-log";
 import type { Context } from "../context.ts";
 import { changeJson, changeText, countFrom, keyFrom, onHistory } from "./request.ts";
 
-interface Words extends DataPlace, Keys {
+export interface Words extends DataPlace, Keys {
   readonly revision: string | undefined;
   readonly limit: string | undefined;
 }

@@ -10,7 +10,7 @@ import type { Context } from "../context.ts";
 import { clusterIn, type AnchorWords } from "./anchors.ts";
 import { changeJson, changeText, countFrom, entriesText, keyFrom, onHistory } from "./request.ts";
 
-interface Words extends DataPlace, AnchorWords {
+export interface Words extends DataPlace, AnchorWords {
   readonly wait: string | undefined;
   readonly key: string;
   readonly revision: string | undefined;
