@@ -120,7 +120,7 @@ function isExtension({ from, to, path }: Parameters<typeof verifyConsistency>[0]
   return equalBytes(roots.left, from.root) && equalBytes(roots.whole, to.root);
 }
 
-/** `left` is the root of the leaves up to the node's end. Undefined for a path of another length. */
+/** `left` is the root of the leaves up to the node's end. Undefined for a wrong length. */
 function climb(
   node: { readonly index: number; readonly last: number; readonly hash: Uint8Array },
   path: readonly Uint8Array[],

@@ -5,7 +5,7 @@ export interface Finding {
   /**
    * - `rolled-back`, `rewritten`: the log does not extend a known head.
    * - `log-damaged`: its entries do not make its own head, or differ by how they are read.
-   * - `value-altered`, `value-removed`: an entry's value is not the logged one, or gone without an erasure.
+   * - `value-altered`, `value-removed`: a past value differs, or is gone without an erasure.
    * - `record-changed`, `record-missing`, `record-unlogged`: a record differs from its last entry.
    */
   readonly kind:

@@ -52,7 +52,7 @@ export async function awaitReady(
   let { log } = given;
   for (let [pauseMs, silent] = [pollMsFirst, 0]; log.state !== "ready";) {
     if (silent === silentPollsMax) {
-      const message = `the log is still ${log.state} and makes no progress; see \`etcdctl alarm list\``;
+      const message = `the log's ${log.state} makes no progress; see \`etcdctl alarm list\``;
       throw new ChainError({ code: "HISTORY_STALLED", message });
     }
     given.report?.(log);

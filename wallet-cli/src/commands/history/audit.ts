@@ -87,7 +87,7 @@ function passed({ log, records, erasedEntries, witnessedEntries }: Audit): reado
       `agrees with its ${recordsText(records)}`,
     unwitnessed === 0
       ? "an earlier head covers the whole log"
-      : `no earlier head covers the last ${entriesText(unwitnessed)}, where a rewrite would not show`,
+      : `no earlier head covers the last ${entriesText(unwitnessed)}; a rewrite would not show`,
   ];
 }
 

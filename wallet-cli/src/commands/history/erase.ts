@@ -20,7 +20,7 @@ export async function eraseKey(
   });
   const { index, isDeleted, compactRevision } = erased;
   const left = leftAfter(erased);
-  const done = `${isDeleted ? "is deleted, and its" : "has no record, and its"} logged values are erased`;
+  const done = `${isDeleted ? "is deleted" : "has no record"}, and its logged values are erased`;
   context.output.answer({
     json: { index, isDeleted, compactRevision: String(compactRevision), left },
     text: [`${words.key} ${done}. What is left:`, ...left.map((line) => `- ${line}`)].join("\n"),
@@ -28,11 +28,12 @@ export async function eraseKey(
 }
 
 function leftAfter({ compactRevision, isReplicated }: Erased): readonly string[] {
-  const store = `its old values in the store, until \`etcdctl compact --physical ${compactRevision}\``;
+  const compaction = `etcdctl compact --physical ${compactRevision}`;
+  const store = `its old values in the store, until \`${compaction}\``;
   const peers = "other clusters' copies and the replication's change log; erase it there too";
   return [
     ...(compactRevision === 0 ? [] : [store]),
-    "their bytes on disk, until `etcdctl defrag --cluster` and until later writes replace the Raft log",
+    "their bytes on disk, until `etcdctl defrag --cluster` and later writes replace the Raft log",
     ...(isReplicated ? [peers] : []),
     "backups, exports and proof files from before",
     "the key itself in the log, with who changed it and when",

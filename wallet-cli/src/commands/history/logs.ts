@@ -20,7 +20,8 @@ export async function enableLog(
     needs: rootRole,
     work: (port) => enableHistory(port, { prefix, report: ({ size }) => progress({ done: size }) }),
   });
-  const text = `${words.prefix} is logged: ${entriesText(log.size)} in the log ${hexFromBytes(log.id)}`;
+  const id = hexFromBytes(log.id);
+  const text = `${words.prefix} is logged: ${entriesText(log.size)} in the log ${id}`;
   context.output.answer({ json: { log: logJson(log) }, text });
 }
 
