@@ -23,14 +23,17 @@ const modes = { direct: DirectSecp256k1Wallet, amino: Secp256k1Wallet };
 /** Applies a wallet's edits to the document that it is asked to sign. */
 function edited(doc, { memo, granter, sequence, msgs }) {
   if ("msgs" in doc) {
-    const fee = { ...doc.fee, ...(granter && { granter }) };
+    const fee = { ...doc.fee, ...(granter !== undefined && { granter }) };
     const rest = { memo: memo ?? doc.memo, sequence: String(sequence ?? doc.sequence) };
     return { ...doc, ...rest, fee, msgs: msgs?.(doc.msgs) ?? doc.msgs };
   }
   const [body, info] = [txBodyWire.decode(doc.bodyBytes), authInfoWire.decode(doc.authInfoBytes)];
   const messages = msgs?.(body.messages) ?? body.messages;
-  const signerInfos = info.signerInfos.map((one) => ({ ...one, ...(sequence && { sequence }) }));
-  const fee = { ...info.fee, ...(granter && { granter }) };
+  const signerInfos = info.signerInfos.map((one) => ({
+    ...one,
+    ...(sequence !== undefined && { sequence }),
+  }));
+  const fee = { ...info.fee, ...(granter !== undefined && { granter }) };
   return {
     ...doc,
     bodyBytes: txBodyWire.encode({ ...body, messages, memo: memo ?? body.memo }),
