@@ -3,16 +3,18 @@ import { describe, it } from "mocha";
 import { finish, hexFromBytes } from "@pyralog/chain/base";
 import { authz } from "@pyralog/chain/codec";
 import { GenesisError } from "@pyralog/chain/execution";
+import { writesOfChunk, writesOfRestored } from "@pyralog/chain/merkle";
 import { acrossWires, bindingOf, readHeightEvents } from "@pyralog/chain/modules";
 import { createHeight, createTime } from "@pyralog/chain/types";
-import { createNetwork, exportGenesis } from "@pyralog/node/validator/app";
-import { alice, bob, coins } from "@pyralog/testnet/kit";
+import { createApplication, createNetwork, exportGenesis } from "@pyralog/node/validator/app";
+import { alice, bob, coins, crypto } from "@pyralog/testnet/kit";
 import { shieldedWires } from "#notes";
 import {
   AcrossChain,
   agentOf,
   aPart,
 } from "../../../chain/test/modules/cross-cluster/an-across-chain.ts";
+import { Fixture } from "../../../chain/test/merkle/state-model.ts";
 import { checkRoom } from "../../src/shielded/accounting.ts";
 import { fee, nobody, once, PooledChain } from "./a-pool.ts";
 
@@ -55,6 +57,35 @@ function exported({ chain }, change = (_appState) => {}) {
   change(appState);
   return { ...document, appState: JSON.stringify(appState) };
 }
+
+/** An application that has loaded a snapshot of the chain's state, as state sync does. */
+function synced({ state, height: version }) {
+  const restored = new Fixture();
+  for (const chunk of state.snapshot(version, () => false)) {
+    if (chunk !== undefined) restored.table.write(writesOfChunk(chunk.bytes));
+  }
+  const pairs = BigInt(restored.table.entries.size);
+  restored.table.write(writesOfRestored({ version, root: state.latest().root, pairs }));
+  restored.restart();
+  return createApplication({ state: restored.state, crypto, node: { invariants: true } });
+}
+
+/** Makes the EndBlock of the modules in `failing` throw after its work. */
+const failingIn = (failing: ReadonlySet<string>) => (network) => ({
+  ...network,
+  compose(versions) {
+    const composition = network.compose(versions);
+    const modules = composition.modules.map((module) => ({
+      ...module,
+      *endBlock(context) {
+        const updates = (yield* module.endBlock?.(context) ?? []) ?? [];
+        if (failing.has(module.name)) throw new Error("a bug");
+        return updates;
+      },
+    }));
+    return { ...composition, modules };
+  },
+});
 
 describe("a shielded payment in a cross-cluster transaction", () => {
   it("reserves its notes at once, and makes its outputs only at the commit", () => {
@@ -186,6 +217,55 @@ describe("a shielded payment in a cross-cluster transaction", () => {
     assert.equal(told(next.chain.deliver(agentOf("op0"), answer)), "ok");
     next.sync(seller);
     assert.equal(seller.balance, price);
+  });
+
+  it("stays reserved through state sync, and commits to the same hash", () => {
+    const { across, pool, signed, transfer } = aShop();
+    const { chain } = pool;
+    const late = transfer();
+    pool.block(signed());
+    const application = synced(chain);
+    assert.equal(told(application.checkTx({ tx: late, kind: "new" })), "shielded 11");
+    const txs = [chain.tx({ messages: [across.answer("op0")], signers: [agentOf("op0")] })];
+    const request = { ...chain.blockRequest(txs), decidedLastCommit: { round: 0, votes: [] } };
+    const { appHash } = finish(application.finalizeBlock(request));
+    pool.block(...txs);
+    assert.deepEqual([hexFromBytes(appHash), pool.pool().transfers], [chain.appHash, 2n]);
+  });
+
+  for (const module of ["across", "shielded"]) {
+    it(`is paid once, although the EndBlock of ${module} fails until after the deadline`, () => {
+      const failing = new Set<string>();
+      const { across, pool, seller, signed, check, transfer } = aShop({
+        options: { changeNetwork: failingIn(failing) },
+      });
+      const late = transfer();
+      pool.block(signed());
+      failing.add(module);
+      assert.equal(told(pool.chain.deliver(agentOf("op0"), across.answer("op0"))), "ok");
+      for (let count = 0; count < 11; count++) pool.chain.block();
+      assert.match(told(check(late)), /^shielded (?:4|11)$/);
+      failing.clear();
+      across.staked.block({ seconds: 100n });
+      pool.sync();
+      assert.deepEqual([seller.balance, pool.pool().anchorTransfers], [price, 2n]);
+      assert.equal(across.transaction(1n).outcome, outcome.committed);
+    });
+  }
+
+  it("keeps its transaction's record, if votes arrive while EndBlock fails", () => {
+    const failing = new Set<string>();
+    const { across } = aShop({ options: { changeNetwork: failingIn(failing) } });
+    const id = across.submit();
+    failing.add("across");
+    for (const name of ["op0", "op1"]) {
+      const answer = across.answer(name, { isYes: false, reason: "price" });
+      const { chain } = across.staked;
+      assert.equal(told(chain.deliver(agentOf(name), answer)), "ok");
+    }
+    failing.clear();
+    for (let count = 0; count < 11; count++) across.staked.block({ seconds: 100n });
+    assert.equal(across.transaction(id).outcome, outcome.aborted);
   });
 
   it("is refused in a genesis whose transactions and reservations differ", () => {

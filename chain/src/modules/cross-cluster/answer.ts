@@ -41,7 +41,7 @@ export function takeAnswers(context: Context, answering: Answering): void {
       const detail = `answer ${answer.id}: ${length} bytes, at most ${readsBytesMax}`;
       throw new TxError(acrossRefusals.ANSWER_INVALID, detail);
     }
-    return take(context, { answer, cluster }) ?? [];
+    return take(context, { answer, cluster, version: services.version }) ?? [];
   });
   if (taken.length === 0) throw new TxError(acrossRefusals.ANSWER_LATE);
   if (services.version >= 2)
@@ -62,8 +62,9 @@ function checkAgent({ store, block }: Context, { message, services }: Answering)
 /** Returns undefined if the answer does not count. */
 function take(
   context: Context,
-  { answer, cluster }: { readonly answer: AnswerMessage; readonly cluster: string },
+  taken: { readonly answer: AnswerMessage; readonly cluster: string; readonly version: number },
 ): Refundable | undefined {
+  const { answer, cluster, version } = taken;
   const { store, block } = context;
   const { id, isYes, reason, sealedReads } = answer;
   const kept = readKept(store, id);
@@ -80,6 +81,10 @@ function take(
   writeProgress(store, { id, progress });
   writeReply(store, { id, index, reply: { reason, sealedReads } });
   emitAnswer(context, { id, cluster, isYes, reason });
-  if (isWaiting(kept) && isSettled(progress)) writeDue(store, { height: block.height, id });
+  // A failed EndBlock leaves it waiting, and a second due entry would then delete its record.
+  const isDue = version >= 3 && isSettled(kept.progress);
+  if (isWaiting(kept) && isSettled(progress) && !isDue) {
+    writeDue(store, { height: block.height, id });
+  }
   return { sender: kept.record.sender, deposit: answerFeeOf(kept), readsBytes: sealedReads.length };
 }
