@@ -1,7 +1,7 @@
 /** `restore`, `backup list` and `backup verify` on a directory that a real table has shipped to. */
 import assert from "node:assert/strict";
 import { existsSync, globSync, mkdtempSync, readdirSync, readFileSync } from "node:fs";
-import { rmSync, writeFileSync } from "node:fs";
+import { renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -246,5 +246,14 @@ describe("the commands of a continuous backup", function () {
     const { accessKeyId, secretAccessKey } = await loadCredentials(at("aws"));
     assert.deepEqual([accessKeyId, secretAccessKey], ["ours", "s/+="]);
     await assert.rejects(loadCredentials(at("key")), /has no default aws_access_key_id/);
+  });
+
+  it("work on a copy of a cluster whose directory is a symbolic link", async () => {
+    await create("linked", {});
+    renameSync(at("linked/data/cluster"), at("second-disk"));
+    symlinkSync(at("second-disk"), at("linked/data/cluster"));
+    const records = await recordsIn("linked");
+    await withStoredMember(placesOf("linked"), (member) => put(member, ["key", "copy only"]));
+    assert.equal(await recordsIn("linked"), records);
   });
 });

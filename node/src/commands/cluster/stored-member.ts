@@ -17,7 +17,8 @@ export async function withStoredMember<Value>(
   { home, scratch }: { readonly home: string; readonly scratch: string },
   work: (member: ClusterMember) => Promise<Value>,
 ): Promise<Value> {
-  await cp(join(homePaths(home).data, "cluster"), scratch, { recursive: true });
+  // A copied symbolic link, as to a second disk, would lead back to the member's own files.
+  await cp(join(homePaths(home).data, "cluster"), scratch, { recursive: true, dereference: true });
   // Remove the fence from the copy, so that a fenced member can be backed up too.
   await rm(join(scratch, fencePath), { force: true });
   const self = showNodeId(home);
