@@ -1,8 +1,7 @@
 import { bytesFromBech32 } from "@pyralog/chain/crypto";
 import type { Chain, FoundTx } from "#client";
 import { usage, type CallContext } from "#context";
-import { Account, transact, type Sending, type Work } from "#tx";
-import { senderOf } from "./send-action.ts";
+import { Account, transact, senderOf, type Sending, type Work } from "#tx";
 
 /** Who takes a step that needs a secret, or goes on after its transaction: a user or a program. */
 export interface Caller<Found = FoundTx | undefined> {

@@ -4,4 +4,4 @@ export { anyOf, attributeIn, coinOf, coinToWire } from "./action.ts";
 export { callerOf, type Caller, assertOwnBehalf } from "./caller.ts";
 export { explainError, explainRefusal } from "./explain.ts";
 export { nativeCall, nativeCallWords } from "./native-calls.ts";
-export { addressOf, idOf, maxAmount, senderOf, type Id } from "./send-action.ts";
+export { addressOf, idOf, maxAmount, type Id } from "./send-action.ts";

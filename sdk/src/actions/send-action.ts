@@ -3,7 +3,7 @@ import { ChainError } from "@pyralog/chain/base";
 import { fetchBalances } from "#client";
 import { partyOf, usage, type CallContext } from "#context";
 import { bech32FromAddress } from "#text";
-import { Account, assertAccount, prepare, type Sending, type Work } from "#tx";
+import { prepare, senderOf, type Sending, type Work } from "#tx";
 import { coinOf } from "./action.ts";
 
 /** The number of a proposal, a deal or the like. */
@@ -33,16 +33,6 @@ export async function maxAmount(
     if (error instanceof ChainError && error.code === "FUNDS_INSUFFICIENT") return 0n;
     throw error;
   }
-}
-
-export async function senderOf(
-  context: CallContext,
-  { from }: Pick<Sending, "from">,
-): Promise<string> {
-  assertAccount(from);
-  const { onBehalfOf } = context.options;
-  if (onBehalfOf !== undefined) return addressOf(context, onBehalfOf);
-  return bech32FromAddress(Account.bytesOf(from), (await context.chain()).prefix);
 }
 
 /** From `pyr1…` or `0x…`, as the chain spells it. @throws RenderError `ADDRESS_INVALID` */

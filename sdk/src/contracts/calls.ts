@@ -2,7 +2,7 @@
 import type { Interface, ParamType } from "ethers";
 import { assert, bytesFromHex, concatBytes, emptyBytes } from "@pyralog/chain/base";
 import { ethereumResultWire } from "@pyralog/contracts/wires";
-import { callerOf, coinOf, senderOf } from "#actions";
+import { callerOf, coinOf } from "#actions";
 import type { FoundTx, Rpc } from "#client";
 import { CommandError, contextOf, partyOf, usage, type CallContext } from "#context";
 import { decodeEthereumTx, isEthereum } from "#history";
@@ -15,6 +15,7 @@ import {
   receiptOf,
   refuseLostRecipient,
   sendWithRetry,
+  senderOf,
   type Receipt,
   type Sending,
 } from "#tx";

@@ -1,14 +1,5 @@
 /** `client.governance()`. Amounts are in apyr. */
-import {
-  addressOf,
-  attributeIn,
-  coinOf,
-  idOf,
-  senderOf,
-  type Action,
-  type Id,
-  type Sending,
-} from "#actions";
+import { addressOf, attributeIn, coinOf, idOf, type Action, type Id, type Sending } from "#actions";
 import {
   fetchProposal,
   tryProposal,
@@ -19,7 +10,7 @@ import {
 } from "#client";
 import { contextOf, refuseSecrets } from "#context";
 import { assertAmount } from "#text";
-import { receiptOf, transact, type Receipt } from "#tx";
+import { receiptOf, transact, senderOf, type Receipt } from "#tx";
 import * as actions from "./actions.ts";
 import * as reads from "./proposals.ts";
 import * as votes from "./votes.ts";

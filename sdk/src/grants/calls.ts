@@ -1,9 +1,9 @@
 /** `client.grants()`. Addresses are `pyr1…` or `0x…`. */
 import type { Any } from "@pyralog/chain/codec";
-import { senderOf, type Sending } from "#actions";
+import type { Sending } from "#actions";
 import { fetchValidators, type Rpc } from "#client";
 import { contextOf, type CallContext } from "#context";
-import { accountOf, findOperator, receiptOf, transact, type Receipt } from "#tx";
+import { accountOf, findOperator, receiptOf, transact, senderOf, type Receipt } from "#tx";
 import { anyFromJson, knownType } from "#words";
 import * as build from "./messages.ts";
 import { fetchAllowances, fetchGrants, type Allowance, type Grant } from "./queries.ts";

@@ -14,14 +14,7 @@ import {
   type Transaction,
 } from "#across";
 import { CommandError, partyOf, type CallContext } from "#context";
-import {
-  accountOf,
-  assertAccount,
-  findByHash,
-  receiptOf,
-  refuseLostRecipient,
-  transact,
-} from "#tx";
+import { assertAccount, findByHash, receiptOf, refuseLostRecipient, transact, senderOf } from "#tx";
 import { loadCrypto } from "#keys";
 import { addressFromText, assertAmount, pyr } from "#text";
 import type { AcrossMessage, AcrossOutcome, AcrossRequest, AcrossTransaction } from "./types.ts";
@@ -70,7 +63,7 @@ export async function sendAcross(
     const to = await partyOf(context, { address, prefix: chain.prefix });
     await refuseLostRecipient(context, { to, chain });
   }
-  const sender = await accountOf(context, request.onBehalfOf ?? request.from.address);
+  const sender = await senderOf(context, request);
   const submission = await submissionOf(context, { ...request, sender });
   const spent = [
     ...payments.map(({ amount }) => ({ denom: pyr.base, amount })),

@@ -3,14 +3,7 @@ import type { Action } from "#actions";
 import { fetchBalances, sendMessage, type Rpc } from "#client";
 import { contextOf, partyOf, type CallContext, type Prover } from "#context";
 import { assertAmount, pyr } from "#text";
-import {
-  accountOf,
-  assertAccount,
-  findByHash,
-  receiptOf,
-  refuseLostRecipient,
-  transact,
-} from "#tx";
+import { assertAccount, findByHash, receiptOf, refuseLostRecipient, transact, senderOf } from "#tx";
 import { createAcrossMessage, sendAcross, waitAcross } from "./across.ts";
 import type { Client, Payment, Receipt } from "./types.ts";
 
@@ -80,7 +73,7 @@ async function pay(rpc: Rpc, payment: Payment): Promise<Receipt> {
 }
 
 async function payAction(context: CallContext, payment: Payment): Promise<Action> {
-  const { from, to, amount, onBehalfOf } = payment;
+  const { from, to, amount } = payment;
   assertAmount(amount);
   assertAccount(from);
   const chain = await context.chain();
@@ -88,7 +81,7 @@ async function payAction(context: CallContext, payment: Payment): Promise<Action
   await refuseLostRecipient(context, { to: party, chain });
   const spent = [{ denom: pyr.base, amount }];
   const message = sendMessage({
-    from: await accountOf(context, onBehalfOf ?? from.address),
+    from: await senderOf(context, payment),
     to: context.spelled(party.address, chain.prefix).address,
     amount: spent,
   });

@@ -4,8 +4,8 @@ import type { ProvingProgress } from "@pyralog/circuits/totals-prover";
 import { createRpc } from "#client";
 import { contextOf, usage } from "#context";
 import * as steps from "#total-proving";
-import { commitmentOf, spelledOwner, type TotalCommitment } from "#totals";
-import { assertAccount, receiptOf, transact, type Account, type Receipt } from "#tx";
+import { commitmentOf, type TotalCommitment } from "#totals";
+import { assertAccount, receiptOf, transact, senderOf, type Account, type Receipt } from "#tx";
 import { connect } from "./client.ts";
 
 export type { Part, Proved } from "#total-proving";
@@ -69,7 +69,7 @@ export async function commitTotal(
     missing,
     revision: request.revision?.toString(),
     place: { endpoint, caFile, certFile, keyFile, user: user?.name, password: user?.password },
-    owner: await spelledOwner(context, from.address),
+    owner: await senderOf(context, request),
     home: resolve(directory),
   });
   const messages = [steps.commitMessageOf(snapshot)];

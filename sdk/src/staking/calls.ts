@@ -1,9 +1,9 @@
 /** `client.staking()`. Amounts are in apyr. */
-import { addressOf, coinOf, maxAmount, senderOf, type Sending } from "#actions";
+import { addressOf, coinOf, maxAmount, type Sending } from "#actions";
 import { fetchDelegations, fetchRewards, fetchUnbondings, type Rpc } from "#client";
 import { contextOf, refuseSecrets, usage, type CallContext } from "#context";
 import { assertAmount } from "#text";
-import { receiptOf, transact, type Receipt } from "#tx";
+import { receiptOf, transact, senderOf, type Receipt } from "#tx";
 import * as actions from "./actions.ts";
 import { fetchStakingTerms, listValidators } from "./validators.ts";
 import type { StakingTerms, Validator } from "./validators.ts";

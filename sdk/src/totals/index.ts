@@ -4,7 +4,6 @@ export {
   fetchPublished,
   listTotalCommitments,
   publishedOf,
-  spelledOwner,
   type PublishedTotal,
   type TotalCommitment,
 } from "./commitments.ts";

@@ -16,6 +16,7 @@ export { hashFromText } from "./hash-from-text.ts";
 export { notFinal } from "./not-final.ts";
 export { partyText, previewOf } from "./preview.ts";
 export { refuseLostRecipient } from "./refuse-recipient.ts";
+export { senderOf } from "./sender-of.ts";
 export { sendSigned, sendWithRetry, type Sign } from "./send-signed.ts";
 export {
   Account,

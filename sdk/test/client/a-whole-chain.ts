@@ -58,6 +58,7 @@ export class WholeChain implements Rpc {
       genesis: {
         accounts: accounts.map((address) => ({ address, amount: 1000n * unit })),
         validators,
+        prefix: bytesFromBech32(accounts[0] ?? "").prefix,
       },
       sections: {
         gov: { params: { voting_period: "8s", expedited_voting_period: "4s" } },

@@ -4,7 +4,7 @@ import { DirectSecp256k1Wallet } from "@cosmjs/proto-signing";
 import { beforeEach, describe, it } from "mocha";
 import { authInfoWire, txBodyWire } from "@pyralog/chain/codec";
 import { stakingWires } from "@pyralog/governance/staking";
-import { contextOf } from "#context";
+import { contextOf, spelled } from "#context";
 import { Account, operatorAddress, prepare } from "#tx";
 import { parseAmount } from "../../src/library/amounts.ts";
 import { createClient } from "../../src/library/create-client.ts";
@@ -118,6 +118,17 @@ for (const [mode, wallet] of Object.entries(modes)) {
     });
   });
 }
+
+describe("a chain with another address prefix", () => {
+  it("takes the payments of every kind of account", async () => {
+    const own = await accountFromSecretKey("08".repeat(32));
+    const outside = await accountFromSigner(await DirectSecp256k1Wallet.fromKey(secret, "acme"));
+    const addresses = [own, outside].map((one) => spelled(Account.bytesOf(one), "acme").address);
+    const client = await createClient(new WholeChain(addresses));
+    await client.pay({ from: own, to: addresses[1], amount });
+    await client.pay({ from: outside, to: addresses[0], amount });
+  });
+});
 
 describe("a wallet extension", () => {
   it("SIGNER_UNSUPPORTED: it is not installed", async () => {
