@@ -184,6 +184,25 @@ describe(`nodes that share an etcd${missing}`, () => {
     assert.equal((await recordsUnder("/limits/a/")).length, 30);
   });
 
+  it("charges a grant's price on every node", async () => {
+    const [first, second] = [await aNode("priced.a"), await aNode("priced.b")];
+    await until(() => [first, second].every(({ machine }) => machine.features.level > 1));
+    const price = { payee: new Uint8Array(64).fill(1), amount: "5" };
+    const granted = { account, prefix: bytesFromText("/priced/"), isReadOnly: false, price };
+    await first.propose({ changeGrant: { grant: granted, isRevoked: false } });
+    const parts = [undefined, "9", "10"].map((amount, at) => ({
+      ...aPart(at + 1, puts(`/priced/${at}/`, 2)),
+      payment: amount === undefined ? undefined : { ...price, amount, isOnlyPart: true },
+    }));
+    await order(first, { height: 1n, parts });
+    await second.readBarrier();
+    for (const member of [first, second]) {
+      assert.deepEqual(votesOf(member), ["price", "price", "yes"]);
+    }
+    await order(second, { height: 2n, outcomes: [{ id: 3n, isCommitted: true }] });
+    assert.equal((await recordsUnder("/priced/")).length, 2);
+  });
+
   it("lets a part see the commit of its own height, and locks on every node", async () => {
     const [first, second] = [await aNode("same.a"), await aNode("same.b")];
     await grant(first, "/same/");

@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { after, before, describe, it } from "mocha";
+import { etcd } from "@pyralog/chain/codec";
 import { acrossWires } from "@pyralog/chain/modules";
 import { aDataPort, type DataPort } from "../e2e/a-data-port.ts";
 
@@ -77,5 +78,22 @@ describe(`the .proto files compiled by Buf${missing}`, () => {
     const bytes = new Uint8Array(readFileSync(join(cwd, "message.binpb")));
     const decoded = acrossWires.submitWire.decode(bytes, { unknown: "reject", strict: true });
     assert.deepEqual(decoded, { ...message, parts: [], deadline: 9n });
+  });
+
+  it("are not needed with reflection, which opens no data without a user", async () => {
+    const { backend, port, stop } = await aDataPort();
+    stops.push(stop);
+    await backend.propose({
+      authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name: "root" },
+    });
+    await backend.propose({ authRoleAdd: { name: "root" } });
+    await backend.propose({ authUserGrantRole: { user: "root", role: "root" } });
+    await backend.propose({ authEnable: {} });
+    const curl = ["curl", "--protocol=grpc", "--http2-prior-knowledge"];
+    const url = `http://127.0.0.1:${port}`;
+    assert.match(await buf(...curl, "--list-methods", url), /^etcdserverpb\.KV\/Range$/m);
+    await assert.rejects(buf(...curl, "-d", '{"key":"YQ=="}', `${url}/etcdserverpb.KV/Range`), {
+      stderr: /user name is empty/,
+    });
   });
 });

@@ -99,6 +99,34 @@ describe("members that take part in transactions across clusters", () => {
     });
   });
 
+  it("put no payment into the log below feature level 2, and still vote", async () => {
+    const older = new ACluster({ size: 1 });
+    const shielded = { outputs: [], isOnlyPart: true };
+    const part = { id: 1n, sender, cluster, sealed: emptyBytes, deadline: 50n, shielded };
+    const events = [{ ...silent, height: 1n, submitted: [part] }];
+    const payment = { payee: new Uint8Array(64), amount: "5", isOnlyPart: true };
+    const voteOf = (group: ACluster): Promise<unknown> =>
+      group.world.finish(async () => {
+        const answers: PreparedPart[] = [];
+        const chain = aChain({
+          read: () => Promise.resolve({ base: 1n, through: 1n, events }),
+          open: (sealed) => ({ txn, replyKey: emptyBytes, payment: sealed.shielded && payment }),
+          answer: (parts) => void answers.push(...parts),
+        });
+        followChain(group.member("m0"), chain);
+        group.member("m0").heightDecided(1n);
+        await group.sleep(1_000);
+        return answers.map(({ isYes, part: logged }) => [isYes, logged.payment?.amount]);
+      });
+    await older.world.finish(async () => {
+      await older.start("m0", 1);
+      await put(older.member("m0"), ["a", "old"]);
+      await older.member("m0").propose(aGrantOf(""));
+    });
+    assert.deepEqual(await voteOf(older), [[true, undefined]]);
+    assert.deepEqual(await voteOf(members), [[true, "5"]]);
+  });
+
   it("follow their votes from before a restore, and do not vote again", async () => {
     const part = { id: 1n, sender, cluster, sealed: emptyBytes, deadline: 50n };
     const events: HeightEvents[] = [
