@@ -170,6 +170,16 @@ tests:
         eval_time: 12m
         exp_samples:
           - { labels: '{alertname="PyralogShardMoveStuck"}', value: 1 }
+  - name: a history that was rolled back
+    interval: 1m
+    input_series:
+      - series: 'pyralog_history_logs_unanchorable{cluster="a",instance="n"}'
+        values: 1x10
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 6m
+        exp_samples:
+          - { labels: '{alertname="PyralogHistoryNotAnchored"}', value: 1 }
   - name: a shard whose decider is down
     interval: 1m
     input_series:

@@ -196,6 +196,14 @@ groups:
           summary: "{{ $labels.cluster }} keeps keys locked until another shard answers."
           description: "`pyralog shard list` names the keys and that shard."
           runbook_url: docs/guides/operators/alerts.md#pyralogshardpartsindoubt
+      - alert: PyralogHistoryNotAnchored
+        expr: max by (cluster) (pyralog_history_logs_unanchorable) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.cluster }} cannot anchor a history on the chain."
+          description: "`pyralog history list` gives the reason and the remedy."
+          runbook_url: docs/guides/operators/alerts.md#pyraloghistorynotanchored
       - alert: PyralogCertificateExpiresSoon
         expr: min by (cluster, instance, setting, subject) (pyralog_certificate_expiry_timestamp_seconds) - time() < 21 * 86400 >= 3 * 86400
         labels: { severity: warning }
