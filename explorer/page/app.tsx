@@ -74,6 +74,10 @@ const pages = new Map<string, Page>([
     },
   ],
   ["data", { name: "Keys", section: "Data", needs: "node", load: () => import("./data/view.tsx") }],
+  [
+    "history",
+    { name: "History", section: "Data", needs: "node", load: () => import("./data/history.tsx") },
+  ],
   ["sql", { name: "SQL", section: "Data", needs: "node", load: () => import("./data/sql.tsx") }],
   [
     "shards",

@@ -3,6 +3,7 @@ import type { VNode } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
 import { Card, Form } from "../parts/layout.tsx";
 import { Problem, useTask } from "../parts/load.tsx";
+import { href } from "../route.ts";
 import { decode, encode, write } from "./etcd.ts";
 import type { Entry } from "./folders.ts";
 
@@ -33,7 +34,10 @@ export function Editor(props: {
         })
       : setDeleting(true);
   return (
-    <Card title={entry === undefined ? "New key" : "Edit key"}>
+    <Card
+      title={entry === undefined ? "New key" : "Edit key"}
+      aside={<HistoryLink entry={entry} />}
+    >
       <Form submit={save}>
         <Key entry={entry} prefix={prefix} />
         <label>
@@ -61,6 +65,11 @@ export function Editor(props: {
       </Form>
     </Card>
   );
+}
+
+function HistoryLink({ entry }: { entry: Entry | undefined }): VNode | null {
+  const key = entry && decode(entry.key);
+  return key === undefined ? null : <a href={href("history", key)}>History</a>;
 }
 
 function Key({ entry, prefix }: { entry: Entry | undefined; prefix: string }): VNode {

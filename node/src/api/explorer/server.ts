@@ -71,9 +71,15 @@ const rpcMethods: ReadonlySet<unknown> = new Set([
   "tx_search",
   "validators",
 ]);
-const dataRoutes =
-  /kv\/(?:range|txn)|watch|sql\/query|shards\/(?:map|list|progress)|auth\/authenticate/;
-const dataRoute = new RegExp(`^/api/data/(?<route>${dataRoutes.source})$`);
+const dataRoutes = [
+  "kv/(?:range|txn)",
+  "watch",
+  "sql/query",
+  "history/(?:head|changes|inclusion)",
+  "shards/(?:map|list|progress)",
+  "auth/authenticate",
+];
+const dataRoute = new RegExp(`^/api/data/(?<route>${dataRoutes.join("|")})$`);
 
 export function createExplorerServer(parts: ExplorerParts): RpcServer {
   const handler = new Handler(parts);
