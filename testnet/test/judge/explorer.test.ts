@@ -11,6 +11,7 @@ import { startProxy, withValue, type Proxy } from "./explorer/a-proxy.ts";
 import { chromiumPath, launchBrowser, Visitor } from "./explorer/a-visitor.ts";
 import { forgeries, withCertificate } from "./explorer/forgeries.ts";
 import { readingPages } from "./explorer/reading-pages.ts";
+import { verifiesHistory } from "./explorer/history.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
 import { recordedCommitments, verifiesTotal } from "./explorer/totals.ts";
 import { connects, delegates, putKeys, signs, votes } from "./explorer/steps.ts";
@@ -316,6 +317,8 @@ function proxied(): void {
 }
 
 function data(): void {
+  it("verifies the history of a key", () => verifiesHistory(visitor, network));
+
   it("watches and edits a key, and etcdctl sees the edit", async () => {
     await visitor.open("data/%2Fapp%2F");
     await visitor.sees("No keys have this prefix.");

@@ -84,7 +84,10 @@ describe("the examples", function () {
 
   it("keep a history, and audit it", async () => {
     const printed = await run("history.js");
-    assert.match(printed, /: put 120\n.*: put 100\n6 entries, 2 erased, 0 findings\n$/);
+    assert.match(
+      printed,
+      /: put 120\n.*: put 100\n120 was anchored .*; 0 breaks\n6 entries, 2 erased, 0 findings\n$/,
+    );
   });
 
   it("watch a prefix", async () => {
