@@ -81,8 +81,9 @@ describe(`the .proto files compiled by Buf${missing}`, () => {
   });
 
   it("are not needed with reflection, which opens no data without a user", async () => {
-    const { backend, port, stop } = await aDataPort();
-    stops.push(stop);
+    const guarded = await aDataPort();
+    const { backend, port } = guarded;
+    stops.push(() => guarded.stop());
     await backend.propose({
       authUserAdd: { ...etcd.authUserAddRequestWire.empty(), name: "root" },
     });
