@@ -35,3 +35,15 @@ export function placeIn(own: OwnOptions): DataPlace {
     user: givenIn(own["user"]),
   };
 }
+
+/** For a command that also signs, so that `--password-file` is the key's. */
+export function atCluster(command: Command): Command {
+  return atPlace(command).option(
+    "--user-password-file <file>",
+    "the password of --user, if it is not the key's",
+  );
+}
+
+export function clusterIn(own: OwnOptions): DataPlace {
+  return { ...placeIn(own), passwordFile: givenIn(own["userPasswordFile"]) };
+}

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { atPlace, placeIn } from "./data-place.ts";
+import { atCluster, atPlace, clusterIn, placeIn } from "./data-place.ts";
 import { givenIn, run, textsIn, type OwnOptions } from "./run.ts";
 
 const revision = "--revision <n>";
@@ -94,7 +94,7 @@ function defineAnchors(group: Command): void {
         commands.verifyProofFile(context, { file, cluster: givenIn(own["cluster"]) }),
       ),
     );
-  atPlace(group.command("break <prefix>"))
+  atCluster(group.command("break <prefix>"))
     .description("as the operator, declare in public that a log has lost anchored changes")
     .requiredOption("--reason <text>", "stays on the chain for good")
     .action(
@@ -102,7 +102,7 @@ function defineAnchors(group: Command): void {
         commands.declareBreak(context, {
           prefix,
           reason: givenIn(own["reason"]) ?? "",
-          ...placeIn(own),
+          ...clusterIn(own),
         }),
       ),
     );

@@ -1,18 +1,6 @@
 import type { Command } from "commander";
-import type { DataPlace } from "@pyralog/sdk/data";
-import { atPlace, placeIn } from "./data-place.ts";
-import { givenIn, run, textOf, type OwnOptions } from "./run.ts";
-
-function atCluster(command: Command): Command {
-  return atPlace(command).option(
-    "--user-password-file <file>",
-    "the password of --user, if it is not the key's",
-  );
-}
-
-function clusterIn(own: OwnOptions): DataPlace {
-  return { ...placeIn(own), passwordFile: givenIn(own["userPasswordFile"]) };
-}
+import { atCluster, clusterIn } from "./data-place.ts";
+import { givenIn, run, textOf } from "./run.ts";
 
 export function defineStorage(storage: Command): void {
   defineDeal(storage);

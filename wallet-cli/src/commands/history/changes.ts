@@ -16,7 +16,7 @@ export async function showChanges(context: Context, words: Words): Promise<void>
   const asked = {
     ...rangeOf(words),
     key: keyFrom(words.key),
-    revision: countFrom("--rev", words.revision),
+    revision: countFrom("--revision", words.revision),
     limit: countFrom("--limit", words.limit),
   };
   const changes: JsonObject[] = [];

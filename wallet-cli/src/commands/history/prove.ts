@@ -21,7 +21,7 @@ export interface Words extends DataPlace, AnchorWords {
 export async function proveKey(context: Context, words: Words): Promise<void> {
   const { output } = context;
   const { withoutValue } = words;
-  const asked = { key: keyFrom(words.key), revision: countFrom("--rev", words.revision) };
+  const asked = { key: keyFrom(words.key), revision: countFrom("--revision", words.revision) };
   const { wait = "90" } = words;
   if (!/^\d{1,6}$/.test(wait)) throw usage("--anchor-wait is a whole number of seconds");
   const anchoring = {

@@ -1,3 +1,4 @@
+import { withKey } from "../data/with-key.ts";
 import { later } from "../later.ts";
 
 export const enableLog = later(async () => (await import("./logs.ts")).enableLog);
@@ -7,4 +8,4 @@ export const proveKey = later(async () => (await import("./prove.ts")).proveKey)
 export const auditLog = later(async () => (await import("./audit.ts")).auditLog);
 export const eraseKey = later(async () => (await import("./erase.ts")).eraseKey);
 export const verifyProofFile = later(async () => (await import("./verify.ts")).verifyProofFile);
-export const declareBreak = later(async () => (await import("./break.ts")).declareBreak);
+export const declareBreak = later(async () => withKey((await import("./break.ts")).declareBreak));

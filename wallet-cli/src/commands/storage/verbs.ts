@@ -1,5 +1,5 @@
+import { withKey } from "../data/with-key.ts";
 import { later } from "../later.ts";
-import { withKey } from "./deals.ts";
 
 export const offerDeal = later(async () => withKey((await import("./replicas.ts")).offerDeal));
 export const acceptDeal = later(async () => withKey((await import("./replicas.ts")).acceptDeal));
