@@ -12,7 +12,7 @@ const metrics = async () => (await fetch(`http://127.0.0.1:${portOf(0) + 8}/metr
 describe("an anchored history", () => {
   let shell: Shell;
 
-  const asRoot = "--user root --password-file secret";
+  const asRoot = "--user root --password-file root";
   const at = (words) => `pyralog ${words} --endpoint 127.0.0.1:${shell.dataPort} ${asRoot}`;
   const history = (words) => at(`history ${words} --node $RPC`);
 
@@ -31,6 +31,7 @@ describe("an anchored history", () => {
   before(async () => {
     shell = new Shell(mkdtempSync(join(tmpdir(), "pyralog-anchors-")), portOf(0));
     writeFileSync(join(shell.directory, "secret"), "long enough", { mode: 0o600 });
+    writeFileSync(join(shell.directory, "root"), "another", { mode: 0o600 });
     await shell.run(`
       pyralogd init --home a --consensus.timeout_commit 300ms --cluster.anchor_interval 500ms \\
         --instrumentation.prometheus true
@@ -43,7 +44,7 @@ describe("an anchored history", () => {
       pyralog cluster agent $agent $signed
       call() { curl -sf http://127.0.0.1:${shell.dataPort}/v3/$1 -d "$2"; }
       call kv/put '{"key":"${btoa("/l/1")}","value":"${btoa("kept")}"}'
-      call auth/user/add '{"name":"root","password":"long enough"}'
+      call auth/user/add '{"name":"root","password":"another"}'
       call auth/role/add '{"name":"root"}'
       call auth/user/grant '{"user":"root","role":"root"}'
       call auth/enable '{}'`);
@@ -79,7 +80,8 @@ describe("an anchored history", () => {
 
   it("is anchored again after a public break, which every verifier sees", async () => {
     const said = await shell.run(`
-      ${history("break /l/ --reason 'a disk failed' --from founder --yes")}
+      ${history("break /l/ --reason 'a disk failed' --from founder --yes")} \\
+        --password-file secret --user-password-file root
       ${at("data put /l/3 later")}
       ${history("prove /l/3 --output later.json")}
       ${history("audit /l/ --against kept.json")}`);
