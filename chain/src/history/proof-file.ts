@@ -119,10 +119,11 @@ export function historyProofFromJson(json: unknown): HistoryProof {
   return proof;
 }
 
-/** UTF-8 is a string, and anything else `{ base64 }`. */
+/** Text is a string, and anything else `{ base64 }`: JSON takes six bytes for a control code. */
 function jsonFromBytes(bytes: Uint8Array): string | { readonly base64: string } {
   const text = lenient.decode(bytes);
-  return equalBytes(bytesFromText(text), bytes) ? text : { base64: base64FromBytes(bytes) };
+  const isText = equalBytes(bytesFromText(text), bytes) && !/[^\P{Cc}\t\n\r]/u.test(text);
+  return isText ? text : { base64: base64FromBytes(bytes) };
 }
 
 class Fields {

@@ -56,6 +56,13 @@ describe("a history proof", () => {
     }
   });
 
+  it("takes at most two bytes of its file for a byte of any value", () => {
+    for (let byte = 0; byte < 256; byte++) {
+      const file = JSON.stringify(historyProofToJson(aProof(new Uint8Array(1000).fill(byte))));
+      assert.ok(file.length < 3000, `${file.length} bytes for ${byte}`);
+    }
+  });
+
   it("holds without its value and salt", () => {
     check({ ...aFile(), value: "", salt: "" });
   });
