@@ -13,6 +13,10 @@ const remedies = new Map([
     "Try again. If it lasts, the node's log names the cause, such as a missing or replaced " +
       "config/agent_key.json after a restore",
   ],
+  [
+    "authentication failed",
+    "If the command also signs, --user-password-file gives a password that is not the key's",
+  ],
   ["key is held by a transaction across clusters", "Try again once the chain has decided it"],
   ["unknown service pyralog.cluster.v1.Shards", "This is etcd or an older node: it has no shards"],
   ["unknown service pyralog.cluster.v1.Tables", "This is etcd or an older node: it has no tables"],

@@ -19,7 +19,7 @@ export function defineHistory(group: Command): void {
     .action(run(({ commands, context, own }) => commands.listLogs(context, placeIn(own))));
   atPlace(group.command("log <key>"))
     .description("show who changed a key, and when; newest first")
-    .option("--prefix", "all keys that begin with it")
+    .option("--prefix", "all keys that begin with it, key by key")
     .option(revision, "leave out later changes")
     .option("--limit <n>", "at most this many changes")
     .action(

@@ -13,6 +13,7 @@ describe("a refusal of the data port", () => {
       ["mvcc: database space exceeded", /alarm disarm/],
       ["cluster has not caught up with the chain", /agent_key\.json/],
       ["key is held by a transaction across clusters", /Try again/],
+      ["authentication failed, invalid user ID or password", /--user-password-file/],
       ["transaction is not in doubt in this cluster", /pyralog cluster in-doubt/],
     ] as const;
     for (const [text, remedy] of cases) {

@@ -3,7 +3,8 @@ import type { etcd } from "@pyralog/chain/codec";
 
 export type Problem = Pick<etcd.HistoryAnchoring, "problem" | "reason" | "remedy">;
 
-const declare = "declare it in public with `pyralog history break PREFIX --reason TEXT`";
+const declare =
+  "declare it in public with `pyralog history break PREFIX --reason TEXT --from OPERATOR`";
 const restore = `restore a backup that has all anchored changes, or ${declare}`;
 
 export const rolledBack: Problem = {

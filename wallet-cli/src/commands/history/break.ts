@@ -23,6 +23,6 @@ export async function declareBreak(
     `declares for good that the log of ${plain(shown(log.prefix))} keeps only ${sizeKept} of ` +
       `${entriesText(sizeBefore)} that were anchored, because: ${JSON.stringify(reason)}`,
   ];
-  const published = "the log's id, sizes and root, and the reason; not the prefix";
+  const published = "the log's id (not its prefix), sizes and root, the reason";
   await act(context, { actor, messages: [message], doing, shown: published });
 }

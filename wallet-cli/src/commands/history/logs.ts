@@ -54,10 +54,11 @@ export async function listLogs(context: Context, place: DataPlace): Promise<void
     "id",
     ...(hasShards ? ["shard"] : []),
   ];
-  const text =
-    rows.length === 0
+  const none =
+    unreachable.length === 0
       ? "no logs that you may read; `pyralog history enable` starts one"
-      : tableFromRows(heads, rows);
+      : "no logs that you may read on the shards that answer";
+  const text = rows.length === 0 ? none : tableFromRows(heads, rows);
   const problems = [...standings].flatMap(([id, { problem, reason, remedy }]) => {
     const log = logs.find((one) => hexFromBytes(one.id) === id);
     const name = log === undefined ? `the log ${id}` : shown(log.prefix);
