@@ -19,7 +19,7 @@ declare namespace WebAssembly {
 declare module "ffjavascript" {
   export interface WasmThread {
     /** The compiled module; set only for a single-threaded curve. */
-    readonly code: Uint8Array;
+    readonly code: Uint8Array<ArrayBuffer>;
     readonly memory: WebAssembly.Memory;
     readonly instance: {
       readonly exports: Readonly<Record<string, (...args: readonly number[]) => number>>;

@@ -65,7 +65,9 @@ function instantiate(program: WebAssembly.Module): (name: string) => Call {
     writeBufferMessage(): void {},
     showSharedRWMemory(): void {},
   };
-  const { exports } = new WebAssembly.Instance(program, { runtime });
+  const exports: Record<string, Call> = Object(
+    new WebAssembly.Instance(program, { runtime }).exports,
+  );
   return exported;
 }
 

@@ -20,6 +20,7 @@ const sentences: readonly (readonly [RegExp, string])[] = [
   ],
   [/.*unknown proposal.*|proposal \d+ doesn't exist.*/, "there is no such proposal"],
   [/.*inactive proposal.*/, "the proposal is not open for that now"],
+  [/^[a-z]+1[a-z\d]{38} (has .* in the rollup )/, "the account $1"],
   [/.*invalid proposer.*/, "only its proposer can cancel a proposal"],
 ];
 
@@ -57,18 +58,23 @@ function clauseOf(error: unknown, units: readonly Unit[]): string {
   );
 }
 
-function lackOf({ facts }: ChainError, units: readonly Unit[]): string | undefined {
+function lackOf({ facts, message }: ChainError, units: readonly Unit[]): string | undefined {
   const { held, needed, denom } = facts;
   if (typeof held !== "bigint" || typeof needed !== "bigint" || denom === undefined) return;
+  const isPrivate = message.includes("in the shielded pool");
+  // Merging notes costs further fees.
+  if (needed <= held) return "the private balance does not cover the amount and the fees";
   const [has, needs, lacks] = [held, needed, needed - held].map((amount) =>
     displayFromAmount({ denom: String(denom), amount }, units),
   );
-  return `the account holds ${has}, and needs ${needs} with the fee: ${lacks} is missing`;
+  const holder = isPrivate ? "the private balance is" : "the account holds";
+  return `${holder} ${has}, and needs ${needs} with the fee: ${lacks} is missing`;
 }
 
 const byCode: ReadonlyMap<string, string> = new Map([
   ["NODE_UNREACHABLE", "the node does not answer"],
   ["ACCOUNT_UNKNOWN", "this account has no coins yet, so it cannot pay the fee"],
+  ["SECRET_TYPED", "the text seems to hold a mnemonic or a secret key, so nothing was sent"],
   ["NOT_FINAL", "it is not final yet; look at the account before you send it again"],
 ]);
 

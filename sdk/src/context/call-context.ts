@@ -79,7 +79,7 @@ export function contextOf(
     readonly feeGranter?: string | undefined;
     readonly onBehalfOf?: string | undefined;
     /** With its unit, such as `1000000000apyr`. */
-    readonly gasPrice?: string;
+    readonly gasPrice?: string | undefined;
     readonly progress?: Output["progress"];
     /** Receives lines of progress. */
     readonly say?: ((text: string) => void) | undefined;

@@ -1,5 +1,14 @@
 /** `client.governance()`. Amounts are in apyr. */
-import { addressOf, attributeIn, coinOf, idOf, type Action, type Id, type Sending } from "#actions";
+import {
+  addressOf,
+  attributeIn,
+  coinOf,
+  idOf,
+  maxAmount,
+  type Action,
+  type Id,
+  type Sending,
+} from "#actions";
 import {
   fetchProposal,
   tryProposal,
@@ -8,10 +17,11 @@ import {
   type Rpc,
   type Tried,
 } from "#client";
-import { contextOf, refuseSecrets } from "#context";
+import { contextOf, refuseSecrets, type CallContext } from "#context";
 import { assertAmount } from "#text";
 import { receiptOf, transact, senderOf, type Receipt } from "#tx";
 import * as actions from "./actions.ts";
+import { fetchParameters, type ParameterModule, type ParametersMessage } from "./parameters.ts";
 import * as reads from "./proposals.ts";
 import * as votes from "./votes.ts";
 
@@ -37,6 +47,10 @@ export interface Governance {
   votesOf(address: string): Promise<readonly votes.Vote[]>;
   /** What a proposal, or these messages, would change if it passed now. */
   simulate(proposal: Id | readonly object[]): Promise<Tried>;
+  /** A message with the module's current parameters. Change some, and propose it. */
+  parameters(module: ParameterModule): Promise<ParametersMessage>;
+  /** The most that the account can deposit, and still pay the fee. */
+  maxDeposit(request: Sending & { readonly id: Id }): Promise<bigint>;
   propose(request: ProposalRequest): Promise<Receipt & { readonly id: bigint }>;
   deposit(request: Sending & { readonly id: Id; readonly amount: bigint }): Promise<Receipt>;
   /** A later vote replaces the earlier. */
@@ -68,6 +82,8 @@ export function openGovernance(rpc: Rpc): Governance {
       const messages = actions.messagesFromJson(asked, await contextOf(rpc).chain());
       return tryProposal(rpc, { proposalId: 0n, messages });
     },
+    parameters: (module) => fetchParameters(rpc, module),
+    maxDeposit: (request) => maxDeposit(contextOf(rpc, request), request),
     async propose(request) {
       const found = await send(request, (proposer, chain) =>
         proposal(rpc, { request, proposer, chain }),
@@ -90,6 +106,17 @@ export function openGovernance(rpc: Rpc): Governance {
       return receiptOf(await send(request, (proposer) => actions.cancelAction({ id, proposer })));
     },
   };
+}
+
+async function maxDeposit(
+  context: CallContext,
+  request: Sending & { readonly id: Id },
+): Promise<bigint> {
+  const [depositor, chain] = [await senderOf(context, request), await context.chain()];
+  const actionOf = (amount: bigint): Action =>
+    actions.depositAction({ id: idOf(request.id), depositor, coins: [coinOf(amount, chain)] });
+  // The deposit that starts the vote uses more gas than the trial.
+  return maxAmount(context, { from: request.from, actionOf, feesLeft: 3n });
 }
 
 async function proposal(

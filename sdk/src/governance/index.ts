@@ -10,6 +10,7 @@ export {
   type ProposalDraft,
 } from "./actions.ts";
 export { openGovernance, type Governance, type ProposalRequest } from "./calls.ts";
+export type { ParameterModule, ParametersMessage } from "./parameters.ts";
 export { fetchRules, fetchStanding, listProposals, proposalFrom } from "./proposals.ts";
 export type { Proposal, Tally, VotingRules } from "./proposals.ts";
 export { fetchVote, fetchVotes, fetchVotesOf } from "./votes.ts";

@@ -21,16 +21,16 @@ export async function createClient(rpc: Rpc, prover?: Prover): Promise<Client> {
     },
     pay: (payment) => pay(rpc, payment),
     async maxPayment(payment) {
-      const [context, { maxAmount }] = [contextOf(rpc, payment), await import("#actions")];
+      const [context, { maxAmount }] = [contextOf(rpc, payment), await import("./holder.ts")];
       const actionOf = (amount: bigint): Promise<Action> =>
         payAction(context, { ...payment, amount });
       return maxAmount(context, { from: payment.from, actionOf });
     },
     history: async (address, options) =>
-      (await import("#history")).fetchHistory(rpc, { ...options, address }),
-    historyCsv: async (address) => (await import("#history")).fetchHistoryCsv(rpc, address),
-    staking: async () => (await import("#staking")).openStaking(rpc),
-    governance: async () => (await import("#governance")).openGovernance(rpc),
+      (await import("./holder.ts")).fetchHistory(rpc, { ...options, address }),
+    historyCsv: async (address) => (await import("./holder.ts")).fetchHistoryCsv(rpc, address),
+    staking: async () => (await import("./holder.ts")).openStaking(rpc),
+    governance: async () => (await import("./holder.ts")).openGovernance(rpc),
     bounties: async () => (await import("./bounties.ts")).openBounties(rpc),
     privateContracts: async () =>
       (await import("./private-contracts.ts")).openPrivateContracts(rpc),

@@ -13,6 +13,8 @@ export interface RollupOptions {
   readonly timeoutSeconds?: number;
   /** Keeps a copy of the account tree, which can be rebuilt. Defaults to `~/.cache/pyralog`. */
   readonly cacheDirectory?: string;
+  /** As in a payment; for deposits and other transactions on the chain. */
+  readonly gasPrice?: string;
   /** Receives progress and warnings. */
   readonly say?: (line: string) => void;
 }

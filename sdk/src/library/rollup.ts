@@ -132,6 +132,7 @@ function rollupContext(options: RollupOptions & { readonly rpc: Rpc }, wait: boo
   return contextOf(rpc, {
     cacheDirectory: cacheDirectoryOf(options.cacheDirectory),
     say: options.say,
+    gasPrice: options.gasPrice,
     flags: {
       wait: wait ? "block" : "pool",
       ...(id !== undefined && { rollup: String(id) }),

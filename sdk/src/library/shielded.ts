@@ -8,7 +8,7 @@ import {
   textFromViewingKey,
   viewingKeyFromText,
 } from "@pyralog/circuits/notes";
-import type { FoundTx, Rpc } from "#client";
+import { fetchBalances, type FoundTx, type Rpc } from "#client";
 import { cacheDirectoryOf, sleep } from "#platform";
 import {
   Account,
@@ -19,6 +19,7 @@ import {
   refuseGranters,
   refuseLostRecipient,
   transact,
+  withReserve,
 } from "#tx";
 import { contextOf, partyOf, refuseSecrets, type CallContext, type Prover } from "#context";
 import * as shield from "#shield";
@@ -45,6 +46,8 @@ type Outgoing = Pick<Payment, "to" | "amount" | "memo" | "confirm">;
 /** Callers in plain JavaScript may name a granter in any call. */
 type Asked = Pick<Payment, "confirm" | "feeGranter" | "onBehalfOf">;
 
+/** Besides its proof. A deposit cannot be simulated before it is proved. */
+const depositGasMax = 500_000n;
 const syncTriesMax = 50;
 const syncPauseMs = 200;
 
@@ -72,6 +75,7 @@ export async function openShielded(holder: Account, options: Options): Promise<S
     viewingKey: () => textFromViewingKey(keys, chain.prefix),
     maxPayment: () => inTurn(() => maxPayment(ownerWith())),
     sendAcross: (purchase) => inTurn(() => buy(ownerWith(purchase), purchase)),
+    maxDeposit: () => maxDeposit(ownerWith()),
     waitAcross: async (hash) => (await import("./purchase.ts")).waitPurchase(ownerWith(), hash),
     deposit: (amount, asked) => inTurn(() => deposit(ownerWith(asked), { ...asked, amount })),
     pay: (payment) => inTurn(() => pay(ownerWith(payment, payment.memo), payment)),
@@ -101,11 +105,20 @@ function viewOf(
 }
 
 function contextFor(options: Options, memo?: string): CallContext {
-  const { rpc, prover, provingKey, provingFiles, onProgress: progress } = options;
+  const { rpc, prover, provingKey, provingFiles, gasPrice, onProgress: progress } = options;
   const cacheDirectory = cacheDirectoryOf(options.cacheDirectory);
   const say = (stage: string): void => progress?.({ stage, done: 0 });
   const flags = { provingFiles };
-  return contextOf(rpc, { memo, prover, cacheDirectory, provingKey, flags, progress, say });
+  return contextOf(rpc, {
+    memo,
+    prover,
+    cacheDirectory,
+    provingKey,
+    flags,
+    gasPrice,
+    progress,
+    say,
+  });
 }
 
 function createTurns(): InTurn {
@@ -121,6 +134,17 @@ async function maxPayment({ context, person }: Owner): Promise<bigint> {
   const synced = await shield.syncScan(context, person.reader);
   const fee = priceOf(context, person.chain).amount * synced.pool.gas;
   return shield.amountMaxOf(shield.holdingsOf(synced).notes, fee);
+}
+
+async function maxDeposit({ context, account, person }: Owner): Promise<bigint> {
+  const { address } = context.spelled(Account.bytesOf(account), person.chain.prefix);
+  const [coins, pool] = await Promise.all([
+    fetchBalances(context.rpc, address),
+    shield.openPool(context),
+  ]);
+  const balance = coins.find(({ denom }) => denom === pyr.base)?.amount ?? 0n;
+  const fee = priceOf(context, person.chain).amount * withReserve(pool.gas + depositGasMax);
+  return balance > fee ? balance - fee : 0n;
 }
 
 async function buy(owner: Owner, purchase: ShieldedPurchase): Promise<PurchaseOutcome> {
@@ -174,8 +198,9 @@ async function spend(
   const synced = await shield.syncScan(context, person.reader);
   const payment = { ...outgoing, denom: pyr.base, doing: [], shown: "" };
   const plan = shield.planFor(context, { person, payment, synced });
-  const fee = plan.fee * BigInt(shield.stepsOf(plan.chosen));
-  if ((await outgoing.confirm?.({ fee })) === false) {
+  const merges = shield.stepsOf(plan.chosen) - 1;
+  const fee = plan.fee * BigInt(merges + 1);
+  if ((await outgoing.confirm?.({ fee, merges })) === false) {
     throw new ChainError({ code: "REFUSED_BY_USER", message: "nothing was proved or sent" });
   }
   const ready = await shield.mergeAll(context, { plan, person, synced }).catch(shield.explainMerge);

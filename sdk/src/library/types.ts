@@ -18,6 +18,8 @@ export type { Receipt };
 export type { Id, Sending };
 export type {
   Governance,
+  ParameterModule,
+  ParametersMessage,
   Proposal,
   ProposalRequest,
   Tally,
@@ -187,6 +189,8 @@ export interface ShieldedOptions {
   readonly cacheDirectory?: string;
   /** A file or URL of the chain's proving key, tried before the URL that the chain names. */
   readonly provingKey?: string;
+  /** As in a payment. */
+  readonly gasPrice?: string;
   /** In a page: the URL of what `pyralog prover export` wrote; `/proving/` by default. */
   readonly provingFiles?: string;
   /** The public account for deposits and cross-cluster transactions, such as Keplr's. */
@@ -215,6 +219,8 @@ export interface ShieldedAccount extends ShieldedView {
   viewingKey(): string;
   /** The most that `pay` or `withdraw` can send, after the fees. */
   maxPayment(): Promise<bigint>;
+  /** The most that `deposit` can take from the public account, and leave the fee. */
+  maxDeposit(): Promise<bigint>;
   /**
    * Runs a cross-cluster transaction that pays privately if it commits. The public account is its
    * sender, and pays its fee. After `NOT_FINAL`, call `waitAcross(error.facts.hash)`.

@@ -16,14 +16,20 @@ export interface Receipt {
 
 export type Confirming = Pick<Sending, "confirm">;
 
+interface FeePreview {
+  readonly fee: bigint;
+  /** Of a private payment: the transactions that merge notes first. `fee` includes theirs. */
+  readonly merges?: number;
+}
+
 export interface Sending {
   readonly from: Account;
   /** Public and permanent. */
   readonly memo?: string;
   /** Gets the highest fee before anything is signed. `false` ends the call: `REFUSED_BY_USER`. */
-  readonly confirm?:
-    | ((preview: { readonly fee: bigint }) => boolean | Promise<boolean>)
-    | undefined;
+  readonly confirm?: ((preview: FeePreview) => boolean | Promise<boolean>) | undefined;
+  /** With its unit. Defaults to `1000000000apyr`, which a node may find too low. */
+  readonly gasPrice?: string;
   /** The account whose allowance pays the fee. */
   readonly feeGranter?: string;
   /** The account that acts, under its grant to `from`. */

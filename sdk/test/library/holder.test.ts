@@ -81,6 +81,27 @@ describe("the calls of a holder", () => {
     assert.equal((await governance.proposals())[0]?.status, "passed");
   });
 
+  it("give each module's parameters as a message that changes nothing", async () => {
+    for (const module of ["distribution", "gov", "mint", "slashing", "staking"] as const) {
+      const { failedReason, changes } = await governance.simulate([
+        await governance.parameters(module),
+      ]);
+      const changed = changes.filter(({ before: old, after }) => String(old) !== String(after));
+      assert.deepEqual([failedReason, changed], ["", []], module);
+    }
+    await assert.rejects(governance.parameters("bank"), { code: "USAGE" });
+  });
+
+  it("find a maximum deposit that pays for the start of the vote, at a given gas price", async () => {
+    const { alice, bob, client } = await aHolder();
+    const own = await client.governance();
+    const { id } = await own.propose({ from: alice, title: "T", summary: "S", deposit: pyr(1) });
+    const request = { from: bob, id, gasPrice: "1000000000000apyr" };
+    await own.deposit({ ...request, amount: await own.maxDeposit(request) });
+    const left = await client.balance(bob.address);
+    assert.ok(left > pyr(0.01) && left < pyr(1), String(left));
+  });
+
   it("send nothing if the fee is not confirmed", async () => {
     const { alice: from, client } = holder;
     const [balance, fees] = [await client.balance(from.address), [0n]];

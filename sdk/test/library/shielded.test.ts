@@ -4,6 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { mock } from "node:test";
 import { afterEach, beforeEach, describe, it } from "mocha";
+import { explainError } from "#actions";
 import { ClientError } from "#client";
 import { parseAmount } from "../../src/library/amounts.ts";
 import type { Client, ShieldedAccount } from "../../src/library/types.ts";
@@ -84,12 +85,14 @@ describe("private payments in pyralog-network/client", () => {
     for (const amount of [pyr, pyr, pyr, fee / 2n]) await alice.deposit(amount);
     const [to, amount] = [bob.address, await alice.maxPayment()];
     await assert.rejects(alice.pay({ to, amount: amount + 1n }), { code: "FUNDS_INSUFFICIENT" });
+    const lack = await alice.pay({ to, amount: amount + 1n }).catch(explainError);
+    assert.equal(lack, "The private balance does not cover the amount and the fees.");
     await assert.rejects(alice.pay({ to, amount, confirm: () => false }), {
       code: "REFUSED_BY_USER",
     });
     const confirm = mock.fn(() => true);
     await alice.pay({ to, amount, confirm });
-    assert.deepEqual(confirm.mock.calls[0].arguments, [{ fee: 3n * pyr - amount }]);
+    assert.deepEqual(confirm.mock.calls[0].arguments, [{ fee: 3n * pyr - amount, merges: 1 }]);
   });
 
   it("deposits from another account's coins, and reports progress", async () => {

@@ -81,7 +81,8 @@ export function instantiate({ module, pages, G1, G2 }: CurveProgram): WasmCurve 
   const memory = new WebAssembly.Memory({ initial: pages });
   const tm: WasmCurve["tm"] = {
     memory,
-    instance: new WebAssembly.Instance(module, { env: { memory } }),
+    // The DOM's types, with which the explorer checks this file, allow exports that are not calls.
+    instance: Object(new WebAssembly.Instance(module, { env: { memory } })),
     u8: new Uint8Array(memory.buffer),
     u32: new Uint32Array(memory.buffer),
     alloc(bytes) {
