@@ -69,6 +69,7 @@ async function build(outDir) {
       reportCompressedSize: false,
       rolldownOptions: {
         external: unused,
+        output: { codeSplitting: { groups: [{ name: "first", tags: ["$initial"] }] } },
         treeshake: { moduleSideEffects: (id) => /\.(?:css|html)$|main\.tsx$|preact/.test(id) },
       },
     },

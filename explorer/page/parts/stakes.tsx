@@ -1,4 +1,4 @@
-/** An account's delegations with their rewards. The connected account can claim its own. */
+/** An account's delegations with their rewards. The connected account can move its own. */
 import { fetchDelegations, fetchRewards, type Position } from "@pyralog/sdk/client";
 import type { VNode } from "preact";
 import { rpc, slowHeight, txHeight } from "../chain/head.ts";
@@ -15,11 +15,15 @@ const columns: readonly Column<Row>[] = [
   { name: "Delegated", look: "number", cell: ({ amount }) => tokens(amount) },
   { name: "Rewards", look: "number", cell: ({ reward }) => tokens(reward) },
 ];
-const claim: Column<Row> = {
+const actions: Column<Row> = {
   name: "Action",
   look: "number",
   cell: ({ validator }) => (
-    <button onClick={() => ask({ kind: "claim", validator })}>Claim rewards</button>
+    <span class="buttons">
+      <button onClick={() => ask({ kind: "claim", validator })}>Claim rewards</button>
+      <button onClick={() => ask({ kind: "redelegate", validator })}>Redelegate</button>
+      <button onClick={() => ask({ kind: "undelegate", validator })}>Undelegate</button>
+    </span>
   ),
 };
 
@@ -35,7 +39,7 @@ export function Stakes({ address }: { address: string }): VNode {
     },
     { key: address, version: `${slowHeight.value} ${txHeight.value}` },
   );
-  const shown = wallet.value?.address === address ? [...columns, claim] : columns;
+  const shown = wallet.value?.address === address ? [...columns, actions] : columns;
   return (
     <div class="stacked">
       <Await of={loaded}>

@@ -6,6 +6,7 @@ import { named } from "../format.ts";
 import { Ago, Card, Title, type Column } from "../parts/layout.tsx";
 import { PagedTable } from "../parts/paged.tsx";
 import { href, idIn } from "../route.ts";
+import { ask } from "../wallet/state.ts";
 import { endMsOf, Proposal, Status } from "./proposal.tsx";
 
 const columns: readonly Column<govWires.Proposal>[] = [
@@ -26,23 +27,22 @@ export function View({ argument }: { argument: string }): VNode {
 }
 
 function Proposals(): VNode {
-  const empty = (
-    <>
-      Nobody has proposed anything yet. Start with <code>pyralog gov propose FILE</code>.
-    </>
-  );
   return (
     <>
       <Title
         text="Governance"
         about="Staked tokens vote. Your vote overrides your validator's for your stake."
-      />
+      >
+        <button class="primary" onClick={() => ask({ kind: "propose" })}>
+          New proposal
+        </button>
+      </Title>
       <Card>
         <PagedTable
           fetchPage={(page) => fetchProposalPage(rpc(), page)}
           columns={columns}
           keyOf={({ id }) => String(id)}
-          empty={empty}
+          empty="Nobody has proposed anything yet."
           reverse
         />
       </Card>

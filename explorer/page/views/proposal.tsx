@@ -102,6 +102,13 @@ function Summary({ proposal, rules }: Standing): VNode {
           Failure: proposal.failedReason,
         }}
       />
+      {proposal.status === deposit && (
+        <p class="note">
+          <button class="primary" onClick={() => ask({ kind: "deposit", id: proposal.id })}>
+            Add to the deposit
+          </button>
+        </p>
+      )}
     </Card>
   );
 }

@@ -4,15 +4,13 @@ import { useEffect, useRef } from "preact/hooks";
 import { chain } from "../chain/head.ts";
 import { Await, useLoad } from "../parts/load.tsx";
 import { stored } from "../site.ts";
-import { ask, intent, wallet } from "./state.ts";
-
-const titles = { connect: "Wallet", delegate: "Delegate", claim: "Claim rewards", vote: "Vote" };
+import { ask, intent, titles, wallet } from "./state.ts";
 
 export function WalletButton(): VNode {
   const address = wallet.value?.address;
   useEffect(() => {
     if (stored(`wallet.${chain().chainId}`) !== "throwaway") return;
-    void import("./throwaway.ts").then(({ restoreThrowaway }) => restoreThrowaway());
+    void import("./connect.ts").then(({ restoreThrowaway }) => restoreThrowaway());
   }, []);
   return (
     <>
@@ -37,7 +35,12 @@ function Dialog({ title }: { title: string }): VNode {
     return () => removeEventListener("hashchange", close);
   }, []);
   return (
-    <dialog ref={dialog} aria-label={title} onClose={() => (intent.value = undefined)}>
+    <dialog
+      class="wallet"
+      ref={dialog}
+      aria-label={title}
+      onClose={() => (intent.value = undefined)}
+    >
       <div class="card-head">
         <h2>{title}</h2>
         <button onClick={close}>Close</button>

@@ -15,6 +15,7 @@ import { verifiesHistory } from "./explorer/history.ts";
 import { installKeplr, installMetaMask } from "./explorer/stand-ins.ts";
 import { recordedCommitments, verifiesTotal } from "./explorer/totals.ts";
 import { connects, delegates, putKeys, signs, votes } from "./explorer/steps.ts";
+import { describeWallet } from "./explorer/wallet.ts";
 
 const programs = findEtcd();
 const markup = "<img id=injected src=x onerror=alert(1)>";
@@ -57,7 +58,7 @@ describe("the explorer in a browser", function () {
     }
     const genesis = aFile("patch.json", {
       app_state: {
-        gov: { params: { voting_period: "3600s" } },
+        gov: { params: { voting_period: "3600s", max_deposit_period: "3600s" } },
         checkpoints: { params: { interval: "10" } },
         totals: { commitments: recordedCommitments() },
       },
@@ -79,6 +80,7 @@ describe("the explorer in a browser", function () {
   describe("other pages", () => {
     readingPages({ visitor: () => visitor, node, account, pyralog, aFile });
   });
+  describe("the wallet", () => describeWallet(() => ({ browser, network, markup })));
   describe("behind a proxy", proxied);
   describe("data", data);
   describe("failures", failures);
