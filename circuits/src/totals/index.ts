@@ -10,7 +10,6 @@ export {
   decodeProofFile,
   encodeProofFile,
   isProofFile,
-  proofFileMagic,
   type PartFile,
   type ProofFile,
   type TotalFile,

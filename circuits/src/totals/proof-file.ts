@@ -66,7 +66,7 @@ const partWire = message(name("Part"), {
   subtrees: repeated(2, subtreeWire),
 });
 
-export const proofFileMagic = bytesFromText("pyralog-total");
+const proofFileMagic = bytesFromText("pyralog-total");
 const heads = {
   total: bytesFromText("pyralog-total 1\n"),
   part: bytesFromText("pyralog-total-part 1\n"),

@@ -123,7 +123,7 @@ function isUnder(key: Uint8Array, { prefix }: etcd.HistoryLog): boolean {
   return equalBytes(key.subarray(0, prefix.length), prefix);
 }
 
-function describe({ size, anchor }: KnownHead): string {
-  const where = anchor === undefined ? "of a known head" : `anchored at height ${anchor.height}`;
+function describe({ size, anchor, file = "a known head" }: KnownHead): string {
+  const where = anchor === undefined ? `of ${file}` : `anchored at height ${anchor.height}`;
   return `the ${size} entries ${where}`;
 }

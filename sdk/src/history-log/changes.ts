@@ -13,6 +13,8 @@ import { historyMethods, logIn, malformed, type HistoryPort } from "./port.ts";
 /** An earlier head that the cluster cannot deny: from the chain, or from a proof that was kept. */
 export interface KnownHead extends TreeHead {
   readonly anchor?: HistoryAnchor | undefined;
+  /** The file that it is from, for a finding to name. */
+  readonly file?: string | undefined;
   /** If it may be of another log than the one that the cluster shows now. */
   readonly logId?: Uint8Array | undefined;
 }

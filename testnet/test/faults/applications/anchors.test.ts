@@ -75,6 +75,9 @@ describe("an anchored history", () => {
     const audit = await shell.attempt(history("audit /l/"));
     assert.equal(audit.code, 7, audit.stderr);
     assert.match(audit.stdout, /^rolled-back: the log has 2 entries, fewer than the 3/);
+    const against = await shell.attempt(history("audit /l/ --no-anchor --against lost.json"));
+    assert.match(against.stdout, /fewer than the 3 entries of lost\.json/);
+    assert.match((await shell.attempt("pyralog proof verify lost.json")).stderr, /history verify/);
     assert.match(await shell.run(at("history list")), /cannot be anchored: .*history break/);
   });
 

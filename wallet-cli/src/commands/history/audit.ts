@@ -27,7 +27,9 @@ const sayEveryMs = 1000;
 export async function auditLog(context: Context, words: Words): Promise<void> {
   const { output } = context;
   const prefix = keyFrom(words.prefix);
-  const heads = words.against.map((file) => headOfProof(parseJson(readInputFile(file), file)));
+  const heads = words.against.map((file) =>
+    Object.assign(headOfProof(parseJson(readInputFile(file), file)), { file }),
+  );
   const cluster = await clusterIn(context, words);
   if (cluster === undefined && context.options.verify === true) {
     throw usage("--verify needs --cluster, the cluster whose anchors it proves");

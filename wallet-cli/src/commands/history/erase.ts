@@ -36,6 +36,7 @@ function leftAfter({ compactRevision, isReplicated }: Erased): readonly string[]
     "their bytes on disk, until `etcdctl defrag --cluster` and later writes replace the Raft log",
     ...(isReplicated ? [peers] : []),
     "backups, exports and proof files from before",
+    "any data/cluster.previous-… that a restore or a reset left in a member's home",
     "the key itself in the log, with who changed it and when",
   ];
 }
