@@ -88,3 +88,12 @@ export async function writeHomes(
     await createHome({ ...node, genesis, settings: { ...own, ...settingsOf(node, nodes) } });
   }
 }
+
+/** Saves this run's listen addresses, since `pyralogd --home` finds its node by them. */
+export function saveAddresses(plans: readonly NodePlan[]): void {
+  for (const plan of plans) {
+    const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
+    const addresses = settings.filter(([key]) => /(?:laddr|listen_addr)$/.test(key));
+    saveSettings(plan.home, Object.fromEntries(addresses));
+  }
+}
