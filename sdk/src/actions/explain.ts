@@ -2,6 +2,8 @@
 import { ChainError } from "@pyralog/chain/base";
 import { displayFromAmount, plain, pyr, type Unit } from "#text";
 
+const noAllowance = "the sponsor's allowance was not granted, or has ended";
+
 /** By the text of the chain's refusal, which is all that a simulation returns. */
 const sentences: readonly (readonly [RegExp, string])[] = [
   [
@@ -22,6 +24,10 @@ const sentences: readonly (readonly [RegExp, string])[] = [
   [/.*inactive proposal.*/, "the proposal is not open for that now"],
   [/^[a-z]+1[a-z\d]{38} (has .* in the rollup )/, "the account $1"],
   [/.*invalid proposer.*/, "only its proposer can cancel a proposal"],
+  [/.*(?:fee-grant not found|fee allowance expired).*/, noAllowance],
+  [/.*fee limit exceeded.*/, "the fee is more than is left of the sponsor's allowance"],
+  [/.*not exist in allowed messages.*/, "the sponsor does not pay for this kind of transaction"],
+  [/.*authorization (?:not found|expired).*/, "that permission was not granted, or has ended"],
 ];
 
 /** The chain's reason for a refusal, as a clause. */
@@ -48,7 +54,8 @@ function clauseOf(error: unknown, units: readonly Unit[]): string {
     const hasMessage = typeof error === "object" && error !== null && "message" in error;
     return explainRefusal(String(hasMessage ? error.message : error), units);
   }
-  const { code, message } = error;
+  const { code, message, facts } = error;
+  if (code === "ACCOUNT_UNKNOWN" && facts["feeGranter"] !== undefined) return noAllowance;
   const [, log] = /^the transaction failed in block [^:]*: (.*)/s.exec(message) ?? [];
   if (log !== undefined) {
     return `the transaction failed, and only its fee was paid: ${explainRefusal(log, units)}`;

@@ -13,7 +13,7 @@ import type { StoredKey } from "#keys";
 import { amountFromText, amountsFromText, bothFromAmount } from "#text";
 import type { Any } from "@pyralog/chain/codec";
 import { CommandError, refuseSecrets, usage, type CallContext } from "#context";
-import { execMessage, grantersOf } from "./granters.ts";
+import { execMessage, grantersOf, type Granters } from "./granters.ts";
 
 /** The maximum cost of a Cosmos or Ethereum transaction. */
 export interface Priced {
@@ -55,7 +55,7 @@ export async function draftTx(context: CallContext, plan: TxPlan): Promise<Draft
     fetchAccount(context.rpc, address),
     fetchBalances(context.rpc, address),
   ]);
-  if (account === undefined) throw accountUnknown(from.name, address);
+  if (account === undefined) throw accountUnknown(from.name, { ...granters, address });
   const isOwn = granters.onBehalfOf === undefined;
   // The simulation checks the balances of granters.
   const spent = isOwn ? plan.spent : [];
@@ -72,6 +72,9 @@ export async function draftTx(context: CallContext, plan: TxPlan): Promise<Draft
     keyType: from.keyType,
   };
   const price = priceOf(context, chain);
+  const isEmpty = !balances.some(({ denom, amount }) => denom === price.denom && amount > 0n);
+  const isSimulated = (context.options.gas ?? "auto") === "auto";
+  if (isEmpty && isSimulated && granters.feeGranter === undefined) throw noFee(from.name);
   const { gasLimit, gasSimulated } = await gasOf(context, { ...unpriced, fee: [leastOf(price)] });
   const fee = feeOf(context, { chain, price, gasLimit });
   const ownFee = granters.feeGranter === undefined ? fee : [];
@@ -176,12 +179,24 @@ export function assertAffordable(bill: {
   }
 }
 
-function accountUnknown(name: string, address: string): CommandError {
+/** The simulation would name its own minimal fee as what is missing. */
+function noFee(name: string): CommandError {
+  return new CommandError({
+    code: "FUNDS_INSUFFICIENT",
+    message: `${name} has no coins for the fee; pay something in, or name a sponsor: --fee-granter`,
+  });
+}
+
+function accountUnknown(name: string, of: Granters & { readonly address: string }): CommandError {
+  const { address, feeGranter } = of;
+  // An allowance creates its grantee's account, so there is none.
+  const advice =
+    feeGranter === undefined
+      ? `somebody must pay something to ${address} first`
+      : `${feeGranter} must first grant it an allowance: \`pyralog feegrant grant ${address}\``;
   return new CommandError({
     code: "ACCOUNT_UNKNOWN",
-    message:
-      `${name} has no account on this chain yet; ` +
-      `somebody must pay something to ${address} first`,
-    facts: { address },
+    message: `${name} has no account on this chain yet; ${advice}`,
+    facts: feeGranter === undefined ? { address } : { address, feeGranter },
   });
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { alice, aminoSigner, bob, carol, sendMessage } from "@pyralog/testnet/kit";
+import { explainError } from "#actions";
 import { accountFromSigner } from "#signers";
 import { wordsOf } from "#words";
 import { exec } from "../../../governance/test/grants/granting.ts";
@@ -40,6 +41,28 @@ describe("client.grants()", () => {
       client.pay({ ...acting, to: bob.address, amount: 1n }),
       /fee-grant not found/,
     );
+  });
+
+  it("explains in a sentence which grant is missing", async () => {
+    const phrase = createPhrase();
+    const [from, user] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
+    const client = await createClient(new WholeChain([from.address, alice.address]));
+    const grants = await client.grants();
+    const toUser = { from, grantee: user.address };
+    const payment = { from: user, onBehalfOf: from.address, to: bob.address, amount: 1n };
+    const pay = (): Promise<unknown> =>
+      client.pay({ ...payment, feeGranter: from.address }).catch(explainError);
+    const ended = "The sponsor's allowance was not granted, or has ended.";
+    assert.equal(await pay(), ended);
+    await grants.grantFees({ ...toUser, limit: 5n });
+    assert.equal(await pay(), "That permission was not granted, or has ended.");
+    await grants.grant({ ...toUser, permission: "send", limit: 10n });
+    assert.equal(await pay(), "The fee is more than is left of the sponsor's allowance.");
+    await grants.revokeFees(toUser);
+    assert.equal(await pay(), ended);
+    await grants.grantFees({ ...toUser, messages: ["vote"] });
+    assert.equal(await pay(), "The sponsor does not pay for this kind of transaction.");
+    assert.match(await client.pay(payment).catch(explainError), /has no coins for the fee\.$/);
   });
 });
 

@@ -63,6 +63,15 @@ describe("pyralog authz and feegrant", () => {
     assert.match((await run(voting, sponsored)).error, /has not granted .*MsgVote/);
   });
 
+  it("tells a key without coins who can pay its fee", async () => {
+    const alone = await run(voting, { from: "hot", onBehalfOf: "op0" });
+    assert.match(alone.error, /hot has no coins for the fee; .*--fee-granter/);
+    assert.equal(alone.exit, commands.exitCodes.fundsInsufficient);
+    const visitor = await wallet.addQuickKey("visitor");
+    const { error } = await run(voting, { from: "visitor", feeGranter: "op0" });
+    assert.match(error, new RegExp(`${operator} must first grant .*feegrant grant ${visitor}`));
+  });
+
   it("sends and stakes within the limits, and lists what is left", async () => {
     for (const [permission, allow] of [
       ["send", "op1"],
