@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { defined } from "@pyralog/chain/base";
 import {
   createAgentKey,
+  checkConfig,
   createHome,
   createNodeKey,
   createValidatorKey,
@@ -94,6 +95,9 @@ export function saveAddresses(plans: readonly NodePlan[]): void {
   for (const plan of plans) {
     const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
     const addresses = settings.filter(([key]) => /(?:laddr|listen_addr)$/.test(key));
-    saveSettings(plan.home, Object.fromEntries(addresses));
+    const flags = Object.fromEntries(addresses);
+    // The node reports a mistake in its settings itself.
+    if (checkConfig({ home: plan.home, flags }).mistakes.length === 0)
+      saveSettings(plan.home, flags);
   }
 }
