@@ -3,7 +3,7 @@ import { ChainError } from "@pyralog/chain/base";
 import { fetchBalances } from "#client";
 import { partyOf, usage, type CallContext } from "#context";
 import { bech32FromAddress } from "#text";
-import { prepare, senderOf, type Sending, type Work } from "#tx";
+import { grantersOf, prepare, senderOf, type Sending, type Work } from "#tx";
 import { coinOf } from "./action.ts";
 
 /** The number of a proposal, a deal or the like. */
@@ -11,7 +11,8 @@ export type Id = bigint | number;
 
 /**
  * The largest amount that leaves the action's fee, and a quarter more because gas varies a little;
- * or `feesLeft` times the fee. It is 0 if the account cannot pay the fee twice.
+ * or `feesLeft` times the fee. It is 0 if the account cannot pay the fee twice, and the whole
+ * balance if another account pays the fee.
  */
 export async function maxAmount(
   context: CallContext,
@@ -20,9 +21,9 @@ export async function maxAmount(
     readonly feesLeft?: bigint;
   },
 ): Promise<bigint> {
-  const { denom } = coinOf(0n, await context.chain());
-  const coins = await fetchBalances(context.rpc, await senderOf(context, asked));
-  const balance = coins.find((coin) => coin.denom === denom)?.amount ?? 0n;
+  const sender = await senderOf(context, asked);
+  const balance = await balanceOf(context, sender);
+  if (asked.feesLeft === undefined && !(await paysFee(context, sender))) return balance;
   if (balance < 2n) return 0n;
   try {
     const trial = await asked.actionOf(balance / 2n);
@@ -33,6 +34,17 @@ export async function maxAmount(
     if (error instanceof ChainError && error.code === "FUNDS_INSUFFICIENT") return 0n;
     throw error;
   }
+}
+
+async function balanceOf(context: CallContext, address: string): Promise<bigint> {
+  const { denom } = coinOf(0n, await context.chain());
+  const coins = await fetchBalances(context.rpc, address);
+  return coins.find((coin) => coin.denom === denom)?.amount ?? 0n;
+}
+
+async function paysFee(context: CallContext, sender: string): Promise<boolean> {
+  const { feeGranter, onBehalfOf } = await grantersOf(context);
+  return feeGranter === undefined ? onBehalfOf === undefined : feeGranter === sender;
 }
 
 /** From `pyr1…` or `0x…`, as the chain spells it. @throws RenderError `ADDRESS_INVALID` */

@@ -11,7 +11,7 @@ export {
   type Priced,
 } from "./draft-tx.ts";
 export { findOperator, operatorAddress } from "./find-operator.ts";
-export { accountOf, refuseGranters } from "./granters.ts";
+export { accountOf, grantersOf, refuseGranters } from "./granters.ts";
 export { hashFromText } from "./hash-from-text.ts";
 export { notFinal } from "./not-final.ts";
 export { partyText, previewOf } from "./preview.ts";

@@ -43,6 +43,17 @@ describe("client.grants()", () => {
     );
   });
 
+  it("lets a sponsored account pay all that it has", async () => {
+    const phrase = createPhrase();
+    const [from, user] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
+    const client = await createClient(new WholeChain([from.address, alice.address]));
+    await (await client.grants()).grantFees({ from, grantee: user.address });
+    await client.pay({ from, to: user.address, amount: 9n });
+    const payment = { from: user, to: bob.address, feeGranter: from.address };
+    await client.pay({ ...payment, amount: await client.maxPayment(payment) });
+    assert.equal(await client.balance(bob.address), 9n);
+  });
+
   it("explains in a sentence which grant is missing", async () => {
     const phrase = createPhrase();
     const [from, user] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
