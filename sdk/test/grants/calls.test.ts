@@ -43,6 +43,20 @@ describe("client.grants()", () => {
     );
   });
 
+  it("refuses an account where an address belongs", async () => {
+    const from = await accountFromPhrase(createPhrase());
+    const client = await createClient(new WholeChain([from.address, alice.address]));
+    const grants = await client.grants();
+    const refusal = { code: "USAGE", message: /an address is a string/ };
+    await assert.rejects(grants.allowances(from), refusal);
+    await assert.rejects(grants.grantFees({ from }), refusal);
+    await assert.rejects(client.pay({ from, to: from, amount: 1n }), refusal);
+    await assert.rejects(
+      client.pay({ from, to: bob.address, amount: 1n, feeGranter: from }),
+      refusal,
+    );
+  });
+
   it("lets a sponsored account pay all that it has", async () => {
     const phrase = createPhrase();
     const [from, user] = [await accountFromPhrase(phrase), await accountFromPhrase(phrase, 1)];
