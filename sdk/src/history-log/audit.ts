@@ -2,12 +2,12 @@
  * Audits a log in two passes, each a page at a time. The first replays it in order and rebuilds its
  * tree. The second reads it key by key, beside the records.
  */
-import { equalBytes } from "@pyralog/chain/base";
+import { bytesFromLatin1, equalBytes, latin1FromBytes } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { historyLeafHash, historyLogId, isOpenedBy } from "@pyralog/chain/history";
 import { MerkleFrontier } from "@pyralog/chain/merkle";
 import type { KnownHead } from "./changes.ts";
-import { compareRecords, type Auditing } from "./compare-records.ts";
+import { compareRecords, reportRemoved, type Auditing } from "./compare-records.ts";
 import { Findings, Tally, type Finding } from "./findings.ts";
 import { awaitReady } from "./manage.ts";
 import { fetchLog, historyMethods } from "./port.ts";
@@ -40,19 +40,19 @@ export async function auditHistory(
   const first = await fetchLog(port, prefix);
   const log = first.state === "importing" ? await awaitReady(port, { log: first }) : first;
   let done = 0;
-  const advance = (): void => report?.({ done: ++done, total: 2 * log.size - 1 });
-  const auditing = { port, log, findings: new Findings(), tally: new Tally(), advance };
-  const { findings, tally } = auditing;
+  const advance = (): void => report?.({ done: ++done, total: 2 * auditing.log.size - 1 });
+  const [findings, tally, removed] = [new Findings(), new Tally(), new Set<string>()];
+  const auditing: Auditing = { port, log, findings, tally, removed, advance };
   if (!equalBytes(historyLogId(log) ?? log.prefix, log.id) || !isUnder(prefix, log)) {
     findings.add("log-damaged", { message: "the log's id is not that of this prefix" });
   }
-  const witnessedEntries = await replay(auditing, heads);
+  const witnessedEntries = await new Replay(auditing, heads).run();
   const counts = await compareRecords(auditing);
   if (!tally.isEven) {
     findings.add("log-damaged", { message: "the keys' entries are not those of the log" });
   }
   return {
-    log,
+    log: auditing.log,
     ...counts,
     witnessedEntries,
     findings: findings.kept,
@@ -60,50 +60,92 @@ export async function auditHistory(
   };
 }
 
-/** Returns the size of the largest head that the log extends. */
-async function replay(auditing: Auditing, heads: readonly KnownHead[]): Promise<number> {
-  const { log, findings, tally } = auditing;
-  const own = heads.filter(({ logId = log.id }) => equalBytes(logId, log.id));
-  if (own.length < heads.length) {
+class Replay {
+  readonly #auditing: Auditing;
+  readonly #heads: readonly KnownHead[];
+  readonly #bySize: ReadonlyMap<number, readonly KnownHead[]>;
+  readonly #tree = new MerkleFrontier();
+  /** By key: its first entry without a value that no erasure has followed yet. */
+  readonly #blank = new Map<string, { readonly index: number; readonly revision: number }>();
+  #witnessed = 0;
+
+  constructor(auditing: Auditing, heads: readonly KnownHead[]) {
+    const { log, findings } = auditing;
+    this.#auditing = auditing;
+    this.#heads = heads.filter(({ logId = log.id }) => equalBytes(logId, log.id));
+    this.#bySize = Map.groupBy(this.#heads, ({ size }) => size);
+    if (this.#heads.length === heads.length) return;
     findings.add("rewritten", {
       message: "a known head is of another log than the prefix has now",
     });
   }
-  const bySize = Map.groupBy(own, ({ size }) => size);
-  const tree = new MerkleFrontier();
-  let witnessed = 0;
-  for await (const record of entriesOf(auditing)) {
-    checkEntry(auditing, { ...record, index: tree.size });
-    const leafHash = historyLeafHash(record.entry);
-    if (tree.size > 0) tally.add(tree.size, leafHash);
+
+  /** Returns the size of the largest head that the log extends. */
+  async run(): Promise<number> {
+    const [auditing, tree] = [this.#auditing, this.#tree];
+    await this.#readOn();
+    // A key may have been erased meanwhile. Its erasure counts only as part of the replayed head.
+    while (this.#blank.size > 0) {
+      const read = tree.size;
+      const { size, root } = await fetchLog(auditing.port, auditing.log.prefix);
+      if (size > auditing.log.size) auditing.log = { ...auditing.log, size, root };
+      await this.#readOn();
+      this.#reportRemoved(read);
+    }
+    const { log, findings } = auditing;
+    const longer = this.#heads.filter(({ size }) => size > tree.size);
+    const [lost] = longer.toSorted((one, other) => other.size - one.size);
+    if (lost !== undefined) {
+      const message = `the log has ${tree.size} entries, fewer than ${describe(lost)}`;
+      findings.add("rolled-back", { message });
+    }
+    if (tree.size !== log.size || !equalBytes(tree.root, log.root)) {
+      findings.add("log-damaged", {
+        message: "the log's entries do not make the head that it states",
+      });
+    }
+    return this.#witnessed;
+  }
+
+  /** Up to the log's head, unless the cluster withholds entries. */
+  async #readOn(): Promise<void> {
+    const { port, log } = this.#auditing;
+    while (this.#tree.size < log.size) {
+      const asked = { key: log.prefix, start: this.#tree.size, limit: log.size - this.#tree.size };
+      const { records } = await port.call(historyMethods.entries, asked);
+      if (records.length === 0) return;
+      for (const record of records.slice(0, asked.limit)) {
+        this.#take({ ...record, index: this.#tree.size });
+      }
+    }
+  }
+
+  #take(record: etcd.HistoryRecord): void {
+    const [{ findings, tally, advance }, tree] = [this.#auditing, this.#tree];
+    const { index, entry, salt } = record;
+    checkEntry(this.#auditing, record);
+    if (entry.kind === "erase") this.#blank.delete(latin1FromBytes(entry.key));
+    else if (salt.length === 0) {
+      const name = latin1FromBytes(entry.key);
+      if (!this.#blank.has(name)) this.#blank.set(name, { index, revision: entry.revision });
+    }
+    const leafHash = historyLeafHash(entry);
+    if (index > 0) tally.add(index, leafHash);
     tree.append(leafHash);
-    for (const head of bySize.get(tree.size) ?? []) {
-      if (equalBytes(head.root, tree.root)) witnessed = tree.size;
+    for (const head of this.#bySize.get(tree.size) ?? []) {
+      if (equalBytes(head.root, tree.root)) this.#witnessed = tree.size;
       else findings.add("rewritten", { message: `the log does not begin with ${describe(head)}` });
     }
-    auditing.advance();
+    advance();
   }
-  const [lost] = own.filter(({ size }) => size > tree.size).toSorted((a, b) => b.size - a.size);
-  if (lost !== undefined) {
-    const message = `the log has ${tree.size} entries, fewer than ${describe(lost)}`;
-    findings.add("rolled-back", { message });
-  }
-  if (tree.size !== log.size || !equalBytes(tree.root, log.root)) {
-    findings.add("log-damaged", {
-      message: "the log's entries do not make the head that it states",
-    });
-  }
-  return witnessed;
-}
 
-/** @yields the entries up to the log's head, unless the cluster withholds some */
-async function* entriesOf({ port, log }: Auditing): AsyncGenerator<etcd.HistoryRecord> {
-  for (let start = 0; start < log.size;) {
-    const limit = log.size - start;
-    const { records } = await port.call(historyMethods.entries, { key: log.prefix, start, limit });
-    if (records.length === 0) return;
-    yield* records.slice(0, limit);
-    start += records.length;
+  /** The entries below `read` were blank before the head was fetched. */
+  #reportRemoved(read: number): void {
+    for (const [name, { index, revision }] of this.#blank) {
+      if (index >= read) continue;
+      this.#blank.delete(name);
+      reportRemoved(this.#auditing, { key: bytesFromLatin1(name), revision });
+    }
   }
 }
 

@@ -11,9 +11,12 @@ import { historyMethods, malformed, type HistoryPort } from "./port.ts";
 
 export interface Auditing {
   readonly port: HistoryPort;
-  readonly log: etcd.HistoryLog;
+  /** The first pass may go on to a later head. */
+  log: etcd.HistoryLog;
   readonly findings: Findings;
   readonly tally: Tally;
+  /** The keys that have a `value-removed` finding. */
+  readonly removed: Set<string>;
   /** Called for each entry below the head. */
   readonly advance: () => void;
 }
@@ -52,6 +55,16 @@ export async function compareRecords(
   return { records, erasedEntries };
 }
 
+export function reportRemoved(
+  { findings, removed }: Auditing,
+  { key, revision }: Pick<etcd.HistoryEntry, "key" | "revision">,
+): void {
+  if (removed.has(latin1FromBytes(key))) return;
+  removed.add(latin1FromBytes(key));
+  const message = `the value of revision ${revision} is gone, and no erasure is logged`;
+  findings.add("value-removed", { key, message });
+}
+
 class Comparison {
   readonly #auditing: Auditing;
   readonly #revision: number;
@@ -78,7 +91,8 @@ class Comparison {
     }
     if (entry.kind === "erase") return void (trail.erasure = record);
     if (salt.length === 0) trail.erasure ??= await this.#findErasure(record);
-    if (trail.isCompared || entry.revision > this.#revision) return;
+    // The page was read after the head, so it must show every change below the head.
+    if (trail.isCompared || (entry.revision > this.#revision && index >= log.size)) return;
     trail.isCompared = true;
     this.#unmatched.delete(trail.name);
     this.#compare(record, trail);
@@ -108,14 +122,12 @@ class Comparison {
 
   /** The key may have been erased since its newest entries were read. */
   async #findErasure({ index, entry }: etcd.HistoryRecord): Promise<Trail["erasure"]> {
-    const { port, findings } = this.#auditing;
-    const { key, revision } = entry;
-    for await (const newer of changesOf(port, { key, withoutValues: true })) {
+    const { port } = this.#auditing;
+    for await (const newer of changesOf(port, { key: entry.key, withoutValues: true })) {
       if (newer.index <= index) break;
       if (newer.entry.kind === "erase") return newer;
     }
-    const message = `the value of revision ${revision} is gone, and no erasure is logged`;
-    findings.add("value-removed", { key, message });
+    reportRemoved(this.#auditing, entry);
     return undefined;
   }
 

@@ -71,6 +71,17 @@ describe("an audit", () => {
     }
   });
 
+  it("finds records that were set back under a log that was not", async () => {
+    for (const [count, findings] of [
+      [5, ["record-unlogged /p/c"]],
+      [3, ["record-changed /p/a"]],
+      [1, ["record-missing /p/a", "record-missing /p/b"]],
+    ]) {
+      const port = mixed({ records: requests.slice(0, count), log: requests });
+      assert.deepEqual(await findingsOf(port), findings);
+    }
+  });
+
   it("finds a log that was rebuilt or restored, which has no proof from the old head", async () => {
     const { head: from } = played();
     const later = aPut("/p/z=1");
@@ -101,10 +112,32 @@ describe("an audit", () => {
     assert.ok((await findingsOf(reversing)).includes("log-damaged /p/a"));
     assert.ok((await findingsOf(lying([entries], () => []))).includes("log-damaged"));
     const erased = { salt: emptyBytes, value: emptyBytes };
-    const removing = lying([changes, entries], (records) =>
-      records.map((record) => (record.index === 1 ? { ...record, ...erased } : record)),
-    );
-    assert.deepEqual(await findingsOf(removing), ["value-removed /p/a"]);
+    for (const methods of [[changes, entries], [entries], [changes]]) {
+      const removing = lying(methods, (records) =>
+        records.map((record) => (record.index === 1 ? { ...record, ...erased } : record)),
+      );
+      assert.deepEqual(await findingsOf(removing), ["value-removed /p/a"]);
+    }
+  });
+
+  it("takes no erasure for logged that the log lacks", async () => {
+    const erasure = played([...requests, erasing("/p/c")]).port();
+    const [honest, longer] = [played().port(), played([...requests, aPut("/p/z=1")]).port()];
+    for (const log of [honest, longer]) {
+      const port = {
+        async call(method, asked) {
+          if (method === historyMethods.changes && asked.rangeEnd.length === 0) {
+            return erasure.call(method, asked);
+          }
+          const answer = await log.call(method, asked);
+          const records = answer.records?.map((record) =>
+            record.index === 4 ? { ...record, salt: emptyBytes, value: emptyBytes } : record,
+          );
+          return { ...answer, records };
+        },
+      };
+      assert.deepEqual(await findingsOf(port), ["value-removed /p/c"]);
+    }
   });
 
   it("passes while clients write, erase and compact between its calls", () => {
