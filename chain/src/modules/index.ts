@@ -4,6 +4,8 @@ export {
   anchorWires,
   breakReasonFault,
   createAnchorsModule,
+  isDeclaredLost,
+  lostHead,
   sizeKeptOf,
 } from "./anchors/index.ts";
 export { accountKeeper, createAuthModule } from "./auth/index.ts";

@@ -1,9 +1,21 @@
 /** The agent, the chain's application and the SDK together, on logs that an operator tampers with. */
 import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
-import { base64FromBytes, bytesFromHex, bytesFromText, ok } from "@pyralog/chain/base";
+import {
+  base64FromBytes,
+  bytesFromHex,
+  bytesFromText,
+  hexFromBytes,
+  ok,
+} from "@pyralog/chain/base";
 import { historyProofToJson } from "@pyralog/chain/history";
-import { auditAnchored, openAnchors, planBreak, proveAnchored } from "@pyralog/sdk/anchors";
+import {
+  auditAnchored,
+  openAnchors,
+  planBreak,
+  planLoss,
+  proveAnchored,
+} from "@pyralog/sdk/anchors";
 import { historyMethods } from "@pyralog/sdk/history-log";
 import { alice, aPerson, chainId, coins, crypto, sendMessage } from "@pyralog/testnet/kit";
 import { Anchorer, anchorMetrics, AnchorSender } from "#federation/anchors";
@@ -149,6 +161,35 @@ describe("anchoring", () => {
       );
     });
   }
+
+  it("fails the audit of a log that replaces a lost one, until the loss is declared", async () => {
+    const world = new World();
+    await world.put("/p/a=1");
+    const [proof, log] = [await world.prove("/p/a"), hexFromBytes(world.logged.head.id)];
+    const plan = (change = {}) =>
+      planLoss(world.port, { rpc: world.rpc, cluster, log, reason: "a lost disk", ...change });
+    await assert.rejects(plan(), /has this log/);
+    world.logged = new Logged();
+    world.logged.tell(enabling("/p"));
+    await world.put("/p/a=9");
+    const kinds = async (change) => {
+      const call = async (...asked) => ({ ...(await world.port.call(...asked)), ...change });
+      const { findings, unlisted } = await auditAnchored({ call }, { rpc: world.rpc, prefix });
+      return [...findings.map(({ kind }) => kind), ...unlisted];
+    };
+    assert.deepEqual(await kinds({}), ["log-lost"]);
+    assert.deepEqual(await kinds({ hidden: [bytesFromHex(log)] }), [log]);
+    assert.deepEqual(await kinds({ unreachable: ["c1"] }), [log]);
+    await assert.rejects(plan({ log: "12" }), /64 hex digits/);
+    await assert.rejects(plan({ cluster: operatorOf("op1") }), /only the cluster's operator/);
+    world.staked.does(operator, (await plan()).message);
+    await assert.rejects(plan(), /declared lost already/);
+    const { findings, lost } = await world.audit();
+    assert.deepEqual([findings, lost[0].breaks[0].reason], [[], "a lost disk"]);
+    assert.equal((await world.verify(proof)).isAbandoned, true);
+    await world.round();
+    assert.match(anchorMetrics(world.leader.history.anchoring), /unanchorable 0\n/);
+  });
 
   it("verifies no proof but one of an anchored head", async () => {
     const world = new World();

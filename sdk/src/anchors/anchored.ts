@@ -1,19 +1,22 @@
 /** Proves a change, and audits a log, against the log's last anchor. */
 import { ChainError, equalBytes, hexFromBytes } from "@pyralog/chain/base";
 import type { HistoryProof } from "@pyralog/chain/history";
-import type { anchorWires } from "@pyralog/chain/modules";
+import { isDeclaredLost, type anchorWires } from "@pyralog/chain/modules";
 import type { Rpc } from "#client";
 import {
   auditHistory,
   changesOf,
   fetchLog,
+  findingsKept,
   historyMethods,
   proveChange,
   type Audit,
   type AuditOptions,
+  type Finding,
   type HistoryPort,
 } from "#history-log";
 import { sleep } from "#platform";
+import { findUnshown } from "./other-logs.ts";
 import { fetchLogs, findAnchor, findAnchored, headOf, type Anchored } from "./queries.ts";
 
 interface Witness {
@@ -27,6 +30,8 @@ export interface AnchoredAudit extends Audit {
   readonly anchored: (Anchored & { readonly first: anchorWires.Anchor | undefined }) | undefined;
   /** The cluster's other anchored logs that it does not show this user, by id in hex. */
   readonly unlisted: readonly string[];
+  /** Those that its operator has declared lost. */
+  readonly lost: readonly Anchored[];
 }
 
 type Proving = Omit<Parameters<typeof proveChange>[1], "head"> & {
@@ -99,14 +104,32 @@ export async function auditAnchored(
   const found = await findAnchored(rpc, { id, cluster });
   const operator = cluster ?? found?.log.cluster;
   const all = operator === undefined ? [] : await fetchLogs(rpc, operator);
-  const { logs } = await port.call(historyMethods.list, {});
-  const listed = new Set([id, ...logs.map((log) => log.id)].map((one) => hexFromBytes(one)));
-  const unlisted = all.map((log) => hexFromBytes(log.id)).filter((one) => !listed.has(one));
+  const others = all.filter((log) => !equalBytes(log.id, id));
+  const { lacking, unlisted } = await findUnshown(port, others);
+  const lost: Anchored[] = [];
+  for (const log of others.filter((one) => isDeclaredLost(one))) {
+    lost.push((await findAnchored(rpc, log)) ?? { log, breaks: [] });
+  }
   const anchored = found && { ...found, first: await findAnchor(rpc, { ...found.log, number: 1 }) };
   const last = found === undefined ? [] : [{ ...headOf(found.log), logId: id }];
   const audit = await auditHistory(port, {
     ...options,
     heads: [...(options.heads ?? []), ...last],
   });
-  return { ...audit, anchored, unlisted };
+  return {
+    ...audit,
+    findings: [...lacking.map((log) => lostFinding(log)), ...audit.findings].slice(0, findingsKept),
+    findingCount: lacking.length + audit.findingCount,
+    anchored,
+    unlisted: unlisted.map((log) => hexFromBytes(log.id)),
+    lost,
+  };
+}
+
+/** The chain knows no prefixes, so it cannot tell that a new log has replaced an old one. */
+function lostFinding({ id, last }: anchorWires.AnchoredLog): Finding {
+  const message =
+    `the cluster lacks the log ${hexFromBytes(id)}, which it anchored at height ${last.height}, ` +
+    "and has declared no break; this log may have replaced it";
+  return { kind: "log-lost", key: undefined, message };
 }

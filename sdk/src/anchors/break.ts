@@ -1,29 +1,59 @@
 /** Prepares the declaration that a log no longer extends its last anchor. */
-import { ChainError, equalBytes } from "@pyralog/chain/base";
+import { bytesFromHex, ChainError, emptyBytes, equalBytes } from "@pyralog/chain/base";
 import type { Any, etcd } from "@pyralog/chain/codec";
-import { anchorWires, breakReasonFault, sizeKeptOf } from "@pyralog/chain/modules";
+import {
+  anchorWires,
+  breakReasonFault,
+  isDeclaredLost,
+  lostHead,
+  sizeKeptOf,
+} from "@pyralog/chain/modules";
 import type { Rpc } from "#client";
 import { fetchLog, historyMethods, type HistoryPort } from "#history-log";
+import { findUnshown } from "./other-logs.ts";
 import { clustersOf, findAnchor, findAnchored, type Anchored } from "./queries.ts";
 
 export interface BreakPlan {
   readonly message: Any;
-  readonly log: etcd.HistoryLog;
+  /** For a lost log, the prefix is empty. */
+  readonly log: Pick<etcd.HistoryLog, "id" | "prefix">;
   /** The entries of the last anchor, and how many of them the log is proved to keep. */
   readonly sizeBefore: number;
   readonly sizeKept: number;
 }
 
+interface Declaring {
+  readonly rpc: Rpc;
+  /** The operator who will sign. */
+  readonly cluster: string;
+  readonly reason: string;
+}
+
+/** For a log that the cluster no longer has, by its id in hex. @throws ChainError `USAGE` */
+export async function planLoss(
+  port: HistoryPort,
+  { rpc, cluster, reason, log: text }: Declaring & { readonly log: string },
+): Promise<BreakPlan> {
+  const fault = breakReasonFault(reason);
+  if (fault !== undefined) throw usage(fault);
+  if (!/^[\da-f]{64}$/i.test(text)) throw usage("a log's id has 64 hex digits");
+  const id = bytesFromHex(text);
+  const { log } = (await findAnchored(rpc, { id, cluster })) ?? {};
+  if (log === undefined) throw unanchored(await clustersOf(rpc, id));
+  if (isDeclaredLost(log)) throw usage("the log is declared lost already");
+  if ((await findUnshown(port, [log])).lacking.length === 0) {
+    throw usage("the cluster has this log, or a shard does not answer; see `pyralog history list`");
+  }
+  const [wire, head] = [anchorWires.breakMessageWire, { id, ...lostHead, path: [] }];
+  const value = wire.encode({ cluster, head, kept: 0, last: log.last.number, reason });
+  const message = { typeUrl: `/${wire.name}`, value };
+  return { message, log: { id, prefix: emptyBytes }, sizeBefore: log.last.size, sizeKept: 0 };
+}
+
 /** @throws ChainError `USAGE`, also if the log needs no break */
 export async function planBreak(
   port: HistoryPort,
-  asked: {
-    readonly rpc: Rpc;
-    /** The operator who will sign. */
-    readonly cluster: string;
-    readonly prefix: Uint8Array;
-    readonly reason: string;
-  },
+  asked: Declaring & { readonly prefix: Uint8Array },
 ): Promise<BreakPlan> {
   const { rpc, cluster, reason } = asked;
   const fault = breakReasonFault(reason);

@@ -1,6 +1,6 @@
 /** History logs and their anchors on the chain: anchored proofs and audits, and public breaks. */
 export { auditAnchored, proveAnchored, type AnchoredAudit } from "./anchored.ts";
-export { planBreak } from "./break.ts";
+export { planBreak, planLoss } from "./break.ts";
 export {
   anchoredLogFrom,
   openAnchors,

@@ -4,6 +4,7 @@ import { sha256 } from "@pyralog/chain/crypto";
 export interface Finding {
   /**
    * - `rolled-back`, `rewritten`: the log does not extend a known head.
+   * - `log-lost`: the cluster lacks another log that it anchored, which this one may have replaced.
    * - `log-damaged`: its entries do not make its own head, or differ by how they are read.
    * - `value-altered`, `value-removed`: a past value differs, or is gone without an erasure.
    * - `record-changed`, `record-missing`, `record-unlogged`: a record differs from its last entry.
@@ -11,6 +12,7 @@ export interface Finding {
   readonly kind:
     | "rolled-back"
     | "rewritten"
+    | "log-lost"
     | "log-damaged"
     | "value-altered"
     | "value-removed"
@@ -21,7 +23,7 @@ export interface Finding {
   readonly message: string;
 }
 
-const findingsKept = 100;
+export const findingsKept = 100;
 
 export class Findings {
   /** The first ones. */

@@ -5,6 +5,6 @@
 export { auditHistory, type Audit, type AuditOptions } from "./audit.ts";
 export { authorOf, changeFrom, type Change } from "./change.ts";
 export { changesOf, headOfProof, proveChange, type KnownHead } from "./changes.ts";
-export type { Finding } from "./findings.ts";
+export { findingsKept, type Finding } from "./findings.ts";
 export { enableHistory, eraseHistory, type Erased } from "./manage.ts";
 export { fetchLog, historyMethods, type HistoryPort } from "./port.ts";

@@ -6,6 +6,7 @@ import {
   anchoredLogFrom,
   auditAnchored,
   planBreak,
+  planLoss,
   proveAnchored,
   type AnchoredLog,
 } from "#anchors";
@@ -70,6 +71,8 @@ export interface HistoryAudit {
   readonly anchored: AnchoredLog | undefined;
   /** The ids of the cluster's other anchored logs that it does not show this user. */
   readonly unlisted: readonly string[];
+  /** The logs that its operator has declared lost. */
+  readonly lost: readonly AnchoredLog[];
 }
 
 export interface HistoryClient {
@@ -101,9 +104,12 @@ export interface HistoryClient {
     prefix: Key,
     options?: AnchorOptions & { readonly against?: readonly unknown[] },
   ): Promise<HistoryAudit>;
-  /** Declares in public, as the cluster's operator, that the log has lost anchored changes. */
+  /**
+   * Declares in public, as the cluster's operator, that the log has lost anchored changes. A log
+   * that is gone altogether is named by its id.
+   */
   declareBreak(
-    prefix: Key,
+    prefix: Key | { readonly log: string },
     options: Sending & { readonly node: string; readonly reason: string },
   ): Promise<Receipt>;
   /**
@@ -160,7 +166,7 @@ async function auditAt(
   ];
   const audit =
     rpc === undefined
-      ? { ...(await auditHistory(port, asked)), anchored: undefined, unlisted: [] }
+      ? { ...(await auditHistory(port, asked)), anchored: undefined, unlisted: [], lost: [] }
       : await auditAnchored(port, { ...asked, rpc, cluster });
   const findings = audit.findings.map(({ kind, key, message }) => ({
     kind,
@@ -168,26 +174,35 @@ async function auditAt(
     message,
   }));
   const anchored = audit.anchored && anchoredLogFrom(audit.anchored);
-  return { ...audit, log: logFrom(audit.log), findings, anchored };
+  return {
+    ...audit,
+    log: logFrom(audit.log),
+    findings,
+    anchored,
+    lost: audit.lost.map(anchoredLogFrom),
+  };
 }
 
 async function declareBreakAt(
   port: HistoryPort,
-  options: Parameters<HistoryClient["declareBreak"]>[1] & { readonly prefix: Key },
+  options: Parameters<HistoryClient["declareBreak"]>[1] & {
+    readonly prefix: Parameters<HistoryClient["declareBreak"]>[0];
+  },
 ): Promise<Receipt> {
-  const { from, reason } = options;
+  const { from, reason, prefix } = options;
   assertAccount(from);
   const rpc = rpcIn(options);
   if (rpc === undefined || typeof reason !== "string") throw invalid("give `node` and `reason`");
   const context = contextOf(rpc, options);
   const cluster = operatorAddress(Account.bytesOf(from), await context.chain());
-  const { message } = await planBreak(port, {
-    rpc,
-    cluster,
-    prefix: keyIn(options.prefix),
-    reason,
-  });
+  const { message } = await (isLogName(prefix)
+    ? planLoss(port, { rpc, cluster, reason, log: prefix.log })
+    : planBreak(port, { rpc, cluster, reason, prefix: keyIn(prefix) }));
   return receiptOf(await transact(context, { ...options, messages: [message], spent: [] }));
+}
+
+function isLogName(given: unknown): given is { readonly log: string } {
+  return typeof given === "object" && given !== null && "log" in given;
 }
 
 function rpcIn({ node, cluster }: AnchorOptions): Rpc | undefined {

@@ -94,13 +94,15 @@ function defineAnchors(group: Command): void {
         commands.verifyProofFile(context, { file, cluster: givenIn(own["cluster"]) }),
       ),
     );
-  atCluster(group.command("break <prefix>"))
+  atCluster(group.command("break [prefix]"))
     .description("as the operator, declare in public that a log has lost anchored changes")
     .requiredOption("--reason <text>", "stays on the chain for good")
+    .option("--log <id>", "in place of a prefix: an anchored log that the cluster no longer has")
     .action(
-      run(({ commands, context, args: [prefix = ""], own }) =>
+      run(({ commands, context, args: [prefix], own }) =>
         commands.declareBreak(context, {
           prefix,
+          log: givenIn(own["log"]),
           reason: givenIn(own["reason"]) ?? "",
           ...clusterIn(own),
         }),

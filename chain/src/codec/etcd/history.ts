@@ -160,6 +160,8 @@ export const historyResponseWire = message("pyralog.cluster.v1.HistoryResponse",
   unreachable: strings(7),
   /** For `List`: of those logs, and of anchored ones that the cluster lacks. */
   anchoring: repeated(8, historyAnchoringWire),
+  /** For `List`: the ids of the other logs, which the user may not read or which are moving. */
+  hidden: byteStrings(9),
 });
 export type HistoryResponse = MessageValue<typeof historyResponseWire>;
 

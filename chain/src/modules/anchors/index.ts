@@ -10,7 +10,7 @@ import { anchorQueries } from "./queries.ts";
 
 export { anchorLimits } from "./limits.ts";
 export { reasonFault as breakReasonFault } from "./messages.ts";
-export { sizeKeptOf } from "./records.ts";
+export { isDeclaredLost, lostHead, sizeKeptOf } from "./records.ts";
 export * as anchorWires from "./wire.ts";
 
 export function createAnchorsModule(clusters: ClusterKeeper): Module {

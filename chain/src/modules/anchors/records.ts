@@ -2,7 +2,7 @@
  * Logs, anchors and breaks in the state. None is ever removed. Lists are numbered from 1, so a
  * light client can prove that it has read all of one.
  */
-import { bigEndian, bytesFromText, concatBytes, defined } from "#base";
+import { bigEndian, bytesFromText, concatBytes, defined, equalBytes } from "#base";
 import { message, safeUint64 } from "#codec";
 import type { Store } from "#execution";
 import { createAddress, type Address } from "#types";
@@ -100,6 +100,13 @@ export interface Change {
   readonly operator: Address;
   readonly log: AnchoredLog;
   readonly broken?: Omit<Break, "anchor"> | undefined;
+}
+
+/** The head of a break that declares a whole log lost. No log has this root. */
+export const lostHead = { size: 1, root: new Uint8Array(32) } as const;
+
+export function isDeclaredLost({ last }: AnchoredLog): boolean {
+  return equalBytes(last.root, lostHead.root);
 }
 
 /** How many of an anchor's entries the log's last anchor is proved to begin with. */

@@ -33,7 +33,11 @@ export function keyOfCall(call: HistoryCall): Uint8Array | undefined {
 
 export function readHistory(history: History, call: HistoryCall): Answered {
   const key = keyOfCall(call);
-  if (key === undefined) return ok({ logs: history.served().map((log) => log.described) });
+  if (key === undefined) {
+    const served = history.served();
+    const hidden = history.logs.all.filter((log) => !served.includes(log)).map(({ id }) => id);
+    return ok({ logs: served.map((log) => log.described), hidden });
+  }
   const found = history.find(latin1FromBytes(key));
   if (found.kind === "refused") return found;
   const read = readLog(found.value.stored, call);

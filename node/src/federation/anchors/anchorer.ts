@@ -6,7 +6,7 @@
 import { hexFromBytes, ok, refused, type Result } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { verifyConsistency } from "@pyralog/chain/merkle";
-import { anchorLimits, type anchorWires } from "@pyralog/chain/modules";
+import { anchorLimits, isDeclaredLost, type anchorWires } from "@pyralog/chain/modules";
 import type { HistoryCall } from "#cluster/history";
 import { ClusterError } from "#cluster/mvcc";
 import type { Log, Timers } from "#ports";
@@ -159,16 +159,18 @@ export class Anchorer {
     return ok(isSame ? undefined : { id, size, root, path });
   }
 
-  /** Lists twice, because a log that moves between shards may be on neither for a moment. */
+  /** Lists twice, because the shards answer at different moments, and a log may move between. */
   async #lacking(
     anchored: Anchored,
     logs: readonly etcd.HistoryLog[],
   ): Promise<readonly anchorWires.AnchoredLog[]> {
-    const lacking = new Map(anchored);
+    const lacking = new Map([...anchored].filter(([, log]) => !isDeclaredLost(log)));
     for (const { id } of logs) lacking.delete(hexFromBytes(id));
     if (lacking.size === 0) return [];
     const again = await this.#parts.history.call({});
-    for (const { id } of again.logs) lacking.delete(hexFromBytes(id));
+    for (const id of [...again.logs.map((log) => log.id), ...again.hidden]) {
+      lacking.delete(hexFromBytes(id));
+    }
     return again.unreachable.length > 0 ? [] : [...lacking.values()];
   }
 

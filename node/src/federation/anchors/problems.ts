@@ -22,7 +22,9 @@ export const rewritten: Problem = {
 export const missing: Problem = {
   problem: "missing",
   reason: "the chain has anchors of a log that the cluster lacks",
-  remedy: `restore a backup that has it, or enable its prefix again and ${declare}`,
+  remedy:
+    "restore a backup that has it, or declare the loss in public with " +
+    "`pyralog history break --log ID --reason TEXT`",
 };
 
 export const noAgentKey: Problem = {

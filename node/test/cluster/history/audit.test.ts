@@ -40,7 +40,7 @@ function mixed({ records, log }) {
 }
 
 /** A cluster that changes the records which it answers with. */
-function lying(methods, change) {
+function lying(methods: readonly unknown[], change) {
   const port = played().port();
   return {
     async call(method, asked) {
@@ -97,7 +97,7 @@ describe("an audit", () => {
       const extended = await port
         .call(historyMethods.consistency, { key: prefix, from: from.size, size: 0 })
         .then(({ proof }) => verifyConsistency({ from, to: proof, path: proof.path }))
-        .catch(({ code }) => code);
+        .catch((error: unknown) => (error as { code: string }).code);
       assert.equal(extended, finding === "rewritten" ? false : "HISTORY_TOO_SHORT");
     }
     const heads = [{ ...from, logId: new Uint8Array(32) }];

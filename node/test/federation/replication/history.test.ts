@@ -93,6 +93,8 @@ describe("a history on shards", () => {
       for (const name of ["b", "d"]) await enable(root, name);
       for (const name of ["d1=1", "d2=2"]) await clientOf(c0, { user: "root" }).put(name);
       assert.deepEqual([await listed(root), await listed(ann)], [["c1", "c2"], ["c1"]]);
+      const { id } = await fetchLog(root, keyOf("d"));
+      assert.deepEqual((await ann.call(historyMethods.list, {})).hidden, [id]);
       await proveChange(ann, { key: keyOf("d1") });
       const { changes, entries, erase, head, inclusion, consistency } = historyMethods;
       for (const [method, request] of [

@@ -1,5 +1,5 @@
 /** `pyralog history audit`. */
-import { ChainError } from "@pyralog/chain/base";
+import { ChainError, hexFromBytes } from "@pyralog/chain/base";
 import { auditAnchored, type AnchoredAudit } from "@pyralog/sdk/anchors";
 import { usage } from "@pyralog/sdk/context";
 import { bytesJson, recordsText, shown, type DataPlace } from "@pyralog/sdk/data";
@@ -50,6 +50,7 @@ export async function auditLog(context: Context, words: Words): Promise<void> {
             ...(await auditHistory(port, { prefix, heads, report })),
             anchored: undefined,
             unlisted: [],
+            lost: [],
           },
   });
   const { log, findingCount } = audit;
@@ -59,7 +60,10 @@ export async function auditLog(context: Context, words: Words): Promise<void> {
   const anchored = audit.anchored === undefined ? null : anchoredJson(audit.anchored);
   const isUnanchored = words.usesAnchor && anchored === null;
   const isPassed = findingCount === 0 && !isUnanchored;
-  const json = { ...audit, passed: isPassed, log: logJson(log), findings, anchored };
+  const lost = audit.lost.map((one) =>
+    Object.assign({ id: hexFromBytes(one.log.id) }, anchoredJson(one)),
+  );
+  const json = { ...audit, passed: isPassed, log: logJson(log), findings, anchored, lost };
   const lines = [
     ...(isPassed ? passed(audit) : failed(audit)),
     ...(await chainLines(context, audit)),
@@ -103,11 +107,14 @@ function failed({ findings, findingCount }: Audit): readonly string[] {
 
 async function chainLines(
   context: Context,
-  { anchored, unlisted }: AnchoredAudit,
+  { anchored, unlisted, lost }: AnchoredAudit,
 ): Promise<readonly string[]> {
-  const hidden = unlisted.map(
-    (id) => `the cluster also anchored the log ${id}, which is lost unless you may not read it`,
-  );
+  const hidden = [
+    ...unlisted.map((id) => `the cluster also anchored the log ${id}, which it does not show you`),
+    ...lost.flatMap((one) =>
+      [`LOST: the cluster's log ${hexFromBytes(one.log.id)}`].concat(breakLines(one)),
+    ),
+  ];
   if (anchored === undefined) return hidden;
   const { log, first = log.last } = anchored;
   return [

@@ -76,10 +76,10 @@ class Asking {
   async list(): Promise<etcd.HistoryResponse> {
     const response = await this.#call({});
     const logs = response.logs.filter((log) => this.#refusalOf(keysOf(log)) === undefined);
-    const hidden = response.logs.filter((log) => !logs.includes(log));
-    const ids = new Set(hidden.map(({ id }) => latin1FromBytes(id)));
+    const hidden = response.logs.filter((log) => !logs.includes(log)).map(({ id }) => id);
+    const ids = new Set(hidden.map((id) => latin1FromBytes(id)));
     const anchoring = response.anchoring.filter(({ id }) => !ids.has(latin1FromBytes(id)));
-    return { ...response, logs, anchoring };
+    return { ...response, logs, anchoring, hidden: [...response.hidden, ...hidden] };
   }
 
   async entries(entries: etcd.HistoryEntriesRequest): Promise<etcd.HistoryResponse> {

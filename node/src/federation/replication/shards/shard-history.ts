@@ -45,7 +45,7 @@ export class ShardHistory {
     return keyOfCall(call) === undefined ? { ...response, anchoring: this.anchoring } : response;
   }
 
-  /** At the moment of its handover, a moving log may be on neither shard. */
+  /** At the moment of its handover, a moving log may be only among the hidden ones. */
   async #list(): Promise<etcd.HistoryResponse> {
     const { shards } = this.#links.shards.state.map;
     const endMs = this.#links.parts.monotonicMs + linkLimits.describeMsMax;
@@ -57,6 +57,7 @@ export class ShardHistory {
     return {
       ...etcd.historyResponseWire.empty(),
       logs: logs.toSorted((one, other) => compareBytes(one.prefix, other.prefix)),
+      hidden: answers.flatMap((answer) => answer?.hidden ?? []),
       anchoring: answers.flatMap((answer) => answer?.anchoring ?? []),
       unreachable: shards.filter((_, at) => answers[at] === undefined).map(({ name }) => name),
     };
