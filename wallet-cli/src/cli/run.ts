@@ -10,6 +10,7 @@ interface Hashes {
   readonly beacon?: string;
   readonly root?: string;
   readonly signers?: string;
+  readonly log?: string;
 }
 
 interface Call {
@@ -31,8 +32,8 @@ export function run(
     const options = command.optsWithGlobals<CommandsModule.GlobalOptions & Hashes>();
     const { args } = command;
     process.exitCode = await commands.carryOut(options, async (context) => {
-      const { memo: _, beacon = "", root = "", signers = "", ...others } = options;
-      await commands.refuseSecrets(context, { texts: [beacon, root, signers], place: "hash" });
+      const { memo: _, beacon = "", root = "", signers = "", log = "", ...others } = options;
+      await commands.refuseSecrets(context, { texts: [beacon, root, signers, log], place: "hash" });
       await commands.refuseSecrets(context, { texts: args, place });
       await commands.refuseSecrets(context, { texts: textsOf(others), place: "argument" });
       commands.assertDelegable(context, nameOf(command));

@@ -78,7 +78,11 @@ describe("an anchored history", () => {
     const against = await shell.attempt(history("audit /l/ --no-anchor --against lost.json"));
     assert.match(against.stdout, /fewer than the 3 entries of lost\.json/);
     assert.match((await shell.attempt("pyralog proof verify lost.json")).stderr, /history verify/);
-    assert.match(await shell.run(at("history list")), /cannot be anchored: .*history break/);
+    const listed = await shell.run(at("history list"));
+    assert.match(listed, /cannot be anchored: .*history break/);
+    const [id] = /[\da-f]{64}/.exec(listed);
+    const loss = await shell.attempt(history(`break --log ${id} --reason x --from founder --yes`));
+    assert.match(loss.stderr, /the cluster has this log/);
   });
 
   it("is anchored again after a public break, which every verifier sees", async () => {
