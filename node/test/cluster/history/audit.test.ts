@@ -97,7 +97,7 @@ describe("an audit", () => {
       const extended = await port
         .call(historyMethods.consistency, { key: prefix, from: from.size, size: 0 })
         .then(({ proof }) => verifyConsistency({ from, to: proof, path: proof.path }))
-        .catch((error: unknown) => (error as { code: string }).code);
+        .catch((error: unknown) => Reflect.get(Object(error), "code"));
       assert.equal(extended, finding === "rewritten" ? false : "HISTORY_TOO_SHORT");
     }
     const heads = [{ ...from, logId: new Uint8Array(32) }];
