@@ -156,14 +156,14 @@ describe("bytes that two decoders read otherwise", () => {
     }
   });
 
-  it("cases 14, 15: messages of pools, vesting and grants are of no module here: code 2", () => {
+  it("cases 14, 15: messages of pools, vesting and groups are of no module here: code 2", () => {
     const chain = new Chain();
     for (const typeUrl of [
       "/cosmos.distribution.v1beta1.MsgDepositValidatorRewardsPool",
       "/cosmos.vesting.v1beta1.MsgCreatePeriodicVestingAccount",
       "/cosmos.vesting.v1beta1.MsgCreateVestingAccount",
-      "/cosmos.authz.v1beta1.MsgExec",
-      "/cosmos.feegrant.v1beta1.MsgGrantAllowance",
+      "/cosmos.group.v1.MsgExec",
+      "/cosmos.group.v1.MsgCreateGroup",
     ]) {
       const [code, log] = refusalOf(chain, withTypeUrl(chain.send(), typeUrl));
       assert.deepEqual(

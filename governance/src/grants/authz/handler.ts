@@ -119,11 +119,13 @@ function execMessage(services: GrantServices): MessageType {
     response: authz.msgExecResponseWire,
     // oxlint-disable-next-line max-params -- the shape is `defineMessage`'s
     parse(wire, addresses, bindNested) {
+      // What does not decode, or is nested too deeply, is refused before any other fault.
+      const actions = wire.msgs.map((packed) => actionOf(packed, bindNested(packed)));
       const grantee = parseParty(wire.grantee, { addresses, services, role: "grantee" });
-      if (wire.msgs.length === 0) {
+      if (actions.length === 0) {
         throw new TxError(refusals.INVALID_REQUEST, "messages cannot be empty");
       }
-      return { grantee, actions: wire.msgs.map((packed) => actionOf(packed, bindNested(packed))) };
+      return { grantee, actions };
     },
     aminoName: "cosmos-sdk/MsgExec",
     amino({ grantee }, { actions }) {
