@@ -57,12 +57,17 @@ function onUse(target, { event: name, work }) {
     event.preventDefault();
     setBusy(true);
     const result = await work().catch(explainError);
-    await showBalances().catch((error) => (element("balances").textContent = explainError(error)));
+    try {
+      await showBalances();
+    } catch (error) {
+      element("balances").textContent = explainError(error);
+    }
     element("status").textContent = result;
     setBusy(false);
   });
 }
 
+/** @param {boolean} isBusy */
 function setBusy(isBusy) {
   element("controls").disabled = isBusy;
   element("progress").hidden = !isBusy;

@@ -87,8 +87,8 @@ export async function decodeWith(
   contract: string,
   decode: (decoder: Decoder) => Decoded | undefined,
 ): Promise<Decoded | undefined> {
-  const own = abiOf(contract);
-  const abis: readonly Abi[] = [...(own ? [JSON.parse(own)] : []), erc20Abi, otherStandards];
+  const own = abiOf(contract) ?? "";
+  const abis: readonly Abi[] = [...(own === "" ? [] : [JSON.parse(own)]), erc20Abi, otherStandards];
   const loading = decoders.get(contract) ?? Promise.all(abis.map((abi) => loadDecoder(abi)));
   decoders.set(contract, loading);
   return (await loading).map(decode).find((decoded) => decoded !== undefined);

@@ -81,7 +81,8 @@ function describeEthereum(found: Executed): Described {
   const { to, value, data } = decodeEthereumTx(found.tx);
   const { price, gasUsed, hash } = ethereumResultWire.decode(found.data);
   const [words = ""] = sentencesOf(found, chain()).sentences;
-  const isCall = to.length > 0 && data.length > 0 && !nativeCallWords({ to, data }, chain());
+  const isCall =
+    to.length > 0 && data.length > 0 && nativeCallWords({ to, data }, chain()) === undefined;
   return {
     messages: [{ words: capitalised(words), json: "" }],
     memo: "",

@@ -27,8 +27,10 @@ export async function followValidators(): Promise<void> {
   if (version === loadedFor) return;
   validators.value = (await listValidators(rpc()))
     .map(validatorFrom)
-    .toSorted(
-      (one, other) => Number(other.stake - one.stake) || one.name.localeCompare(other.name),
+    .toSorted((one, other) =>
+      one.stake === other.stake
+        ? one.name.localeCompare(other.name)
+        : Number(other.stake - one.stake),
     );
   loadedFor = version;
 }

@@ -34,7 +34,9 @@ export async function showCall(contract: string, data: Uint8Array): Promise<Show
 
 async function shownFrom(contract: string, { name, args }: Decoded): Promise<Shown> {
   const token = await tokenOf(contract);
-  const fields = args.map((arg) => [arg.name || arg.type, argumentText(arg, token)] as const);
+  const fields = args.map(
+    (arg) => [arg.name === "" ? arg.type : arg.name, argumentText(arg, token)] as const,
+  );
   return { contract, name, fields };
 }
 

@@ -50,7 +50,8 @@ function isStandard(token: Token): token is MarkedToken {
 }
 
 function render(token: Token, depth: number): ComponentChildren {
-  const inner = "tokens" in token && token.tokens ? renderAll(token.tokens, depth) : undefined;
+  const inner =
+    "tokens" in token && token.tokens !== undefined ? renderAll(token.tokens, depth) : undefined;
   const tag = tags.get(token.type);
   if (tag !== undefined) return h(tag, null, inner);
   if (!isStandard(token)) return null;

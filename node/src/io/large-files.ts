@@ -52,7 +52,11 @@ export async function removeGradually(directory: string): Promise<void> {
       if (!entry.isFile()) continue;
       const path = join(entry.parentPath, entry.name);
       const file = await open(path, "r+");
-      await unlink(path).finally(() => freeGradually(file));
+      try {
+        await unlink(path);
+      } finally {
+        await freeGradually(file);
+      }
     }
   } catch {
     // What is left goes at once, and `rm` reports why it cannot.

@@ -172,7 +172,7 @@ describe("a snapshot of all shards", () => {
       for (const log of logs) await assertAudited(port, { prefix: log.prefix, heads: [log] });
       const keys = prefixes.flatMap((prefix) => [0, 1, 2].map((writer) => prefix + writer));
       const stories = await Promise.all(keys.map((key) => storyOf(port, key)));
-      assert.ok(stories.flat().some((change) => change.endsWith("by restore")));
+      assert.match(stories.flat().join("\n"), /by restore$/m);
     })(1));
 
   it("names a shard that cannot be reached", () =>

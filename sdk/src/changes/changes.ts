@@ -116,7 +116,10 @@ const records: ReadonlyMap<string, StateRecord> = new Map(
     "proofkeys 2": { name: (rest) => `Active key of ${latin1FromBytes(rest)}`, value: stored },
     "proofkeys 3": { name: (rest) => `Pending key of ${latin1FromBytes(rest)}`, value: stored },
     "rollup 0": { name: "Rollups", value: rollupParamsWire },
-    "rollup 1": { name: "Number of rollups", value: (value) => latin1FromBytes(value) || "0" },
+    "rollup 1": {
+      name: "Number of rollups",
+      value: (value) => (value.length > 0 ? latin1FromBytes(value) : "0"),
+    },
     "rollup 2": { name: (rest) => `Rollup ${fromBigEndian(rest)}`, value: stored },
     "rollup 3": {
       name: (rest) => `Rollup ${fromBigEndian(rest)} is live`,

@@ -73,7 +73,7 @@ describe("a shielded payment across clusters", () => {
       const reads = { ...etcd.txnResponseWire.empty(), responses };
       const to = { ...place, publicKey: part.replyKey, entropy: secretKey };
       const sealedReads = part.replyKey.length === 0 ? part.replyKey : sealReads(reads, to);
-      const answers = [{ id, isYes, reason: isYes ? "" : "price", sealedReads }];
+      const answers = [{ id, isYes, reason: isYes === true ? "" : "price", sealedReads }];
       const value = answersWire.encode({ agent: agent.address, operator, answers });
       chain.does(agent, { typeUrl: `/${answersWire.name}`, value });
       return part.disclosure !== undefined;

@@ -27,5 +27,8 @@ export function homeOfEntry(key: Uint8Array): string {
 /** For a table whose records are those of the revision. */
 export function revertedNote(note: Uint8Array, revision: number): Uint8Array {
   const saved = savedLogWire.decode(note);
-  return savedLogWire.encode({ ...saved, revertedTo: saved.revertedTo || revision });
+  return savedLogWire.encode({
+    ...saved,
+    revertedTo: saved.revertedTo > 0 ? saved.revertedTo : revision,
+  });
 }

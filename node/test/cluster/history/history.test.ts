@@ -175,9 +175,9 @@ describe("a history", () => {
     cluster.tell(aCompaction(erasure.compactRevision));
     while (cluster.machine.clean(1000));
     cluster.save();
-    const table = tableText(cluster);
+    const table = String(tableText(cluster));
     assert.ok(table.includes("kept") && !table.includes("secret"));
-    assert.ok(salts.every((salt) => !table.includes(latin1FromBytes(salt))));
+    for (const salt of salts) assert.ok(!table.includes(latin1FromBytes(salt)));
   });
 
   it("counts toward the quota, and leaves no trace in a cluster without one", () => {

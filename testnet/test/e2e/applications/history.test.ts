@@ -18,7 +18,11 @@ async function aCluster() {
   await port.backend.propose(raiseLevelRequest(2));
   const endpoint = `127.0.0.1:${port.port}`;
   const data = await connectData({ endpoints: [endpoint] });
-  return { endpoint, data, stop: () => (data.close(), port.stop()) };
+  const stop = () => {
+    data.close();
+    return port.stop();
+  };
+  return { endpoint, data, stop };
 }
 
 describe("a history", () => {

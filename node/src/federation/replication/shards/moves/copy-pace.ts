@@ -27,7 +27,10 @@ export class CopyPace {
     // Waiting for locks is a failure, although the writes meanwhile are copied.
     if (!next.isCatchingUp || !this.#hasMetLocks) this.#failingSinceMs = undefined;
     const batches = ++this.#round.batches;
-    const reached = Math.min(next.main, ...next.logs.map(({ behindAt }) => behindAt || Infinity));
+    const reached = Math.min(
+      next.main,
+      ...next.logs.map(({ behindAt }) => (behindAt > 0 ? behindAt : Infinity)),
+    );
     if (!next.isCatchingUp || (!isCaughtUp && reached <= this.#round.revision)) return;
     if (batches > 1 && batches > shrinkMin * this.#batchesBefore) {
       this.#pauseMs = Math.min(
