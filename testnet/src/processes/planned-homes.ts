@@ -3,7 +3,6 @@ import { existsSync } from "node:fs";
 import { defined } from "@pyralog/chain/base";
 import {
   createAgentKey,
-  checkConfig,
   createHome,
   createNodeKey,
   createValidatorKey,
@@ -87,17 +86,5 @@ export async function writeHomes(
       "rollup.sequencer": isSequencer,
     };
     await createHome({ ...node, genesis, settings: { ...own, ...settingsOf(node, nodes) } });
-  }
-}
-
-/** Saves this run's listen addresses, since `pyralogd --home` finds its node by them. */
-export function saveAddresses(plans: readonly NodePlan[]): void {
-  for (const plan of plans) {
-    const settings = Object.entries(settingsOf({ ...plan, peerId: "" }, []));
-    const addresses = settings.filter(([key]) => /(?:laddr|listen_addr)$/.test(key));
-    const flags = Object.fromEntries(addresses);
-    // The node reports a mistake in its settings itself.
-    if (checkConfig({ home: plan.home, flags }).mistakes.length === 0)
-      saveSettings(plan.home, flags);
   }
 }

@@ -38,7 +38,6 @@ import {
   type NodePlan,
   type NodeWithPeer,
 } from "./plan.ts";
-import { saveAddresses } from "./planned-homes.ts";
 import { findPorts, withFreePorts } from "./ports.ts";
 import { awaitServing } from "./serving-nodes.ts";
 import { describeShards, enrolShards, openShards } from "./shards/local-shards.ts";
@@ -127,7 +126,6 @@ export class Session {
     if (dataEngine === "etcd") placeEtcd(plans);
     const after = Math.max(...plans.map(({ p2pPort }) => p2pPort));
     const shards = await openShards({ ...options, ...network, basePort: after });
-    saveAddresses([...plans, ...shards]);
     const session = new Session({ options, network, basePort, portTaken: taken, plans, shards });
     try {
       session.#supervisor.startAll();

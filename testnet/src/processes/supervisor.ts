@@ -145,7 +145,7 @@ export class Supervisor {
     });
   }
 
-  /** The home's files have the peers of the first start; these settings have this run's. */
+  /** The home's files have the ports of the first start; these settings have this run's. */
   #settingsOf(plan: NodeWithPeer): Readonly<Record<string, string>> {
     const all = this.#plans();
     // Shards seed from all nodes, but run no chain, so other nodes do not list them as peers.

@@ -5,7 +5,6 @@ import { createServer, type Server } from "node:net";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { after, afterEach, before, describe, it } from "mocha";
-import { savedSetting } from "@pyralog/node/config";
 import { createRpc, fetchBlocks, fetchPeerCount, fetchStatus } from "@pyralog/sdk/client";
 import { Session } from "@pyralog/testnet/processes";
 import { isLong } from "../../../chain/test/sized.ts";
@@ -133,13 +132,6 @@ describe("npm start", () => {
     ].join("\n");
     for (const secret of [...secrets, ...keys, password]) {
       assert.ok(secret.length > 10 && !said.includes(secret));
-    }
-  });
-
-  it("saves its ports in the homes, where pyralogd looks for them", () => {
-    for (const node of network.ready.clusters.flatMap(({ nodes }) => nodes)) {
-      assert.equal(savedSetting(node.home, "rpc.laddr"), node.rpc.replace("http:", "tcp:"));
-      assert.equal(savedSetting(node.home, "cluster.laddr"), `tcp://${node.etcd}`);
     }
   });
 
