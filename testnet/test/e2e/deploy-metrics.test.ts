@@ -1,10 +1,12 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { describe, it } from "mocha";
+import { etcd } from "@pyralog/chain/codec";
 import { backupMetrics } from "@pyralog/node/backup";
 import { damageMetrics } from "@pyralog/node/cluster/drivers";
 import { featureMetrics } from "@pyralog/node/cluster/machine";
 import { ownRelease } from "@pyralog/node/config";
+import { anchorMetrics } from "@pyralog/node/federation/anchors";
 import {
   replicationMetrics,
   shardCommitMetrics,
@@ -60,6 +62,7 @@ describe("the alert rules and the dashboard", () => {
         damageMetrics({ isFound: false }) +
         certificateMetrics({})() +
         backupMetrics(undefined) +
+        anchorMetrics([etcd.historyAnchoringWire.empty()]) +
         featureMetrics(features),
     );
     const types = [...`${await chain.text()}\n${data}`.matchAll(/^# TYPE (\w+) (\w+)$/gm)];
