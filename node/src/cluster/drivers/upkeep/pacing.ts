@@ -25,7 +25,7 @@ export const pacingLimits = Object.freeze({
 interface Parts {
   readonly clock: Clock;
   readonly timers: Timers;
-  readonly state: Pick<SavedState, "applying">;
+  readonly state: Pick<SavedState, "applying" | "machine">;
   readonly checkpoints: Pick<Checkpoints, "isSavingBehind">;
 }
 
@@ -79,9 +79,12 @@ export class Pacing {
   }
 
   *#timed<Value>(puts: number, work: Work<Value>): Work<Value> {
-    const { clock } = this.#parts;
+    const { clock, state } = this.#parts;
     const startMs = clock.monotonicMs() - this.#stalledMs;
+    const { revision } = state.machine;
     const value = yield* work;
+    // A resent or refused batch takes no time, and says nothing about the next one.
+    if (state.machine.revision === revision) return value;
     this.#stalledMs = 0;
     const putMs = (clock.monotonicMs() - startMs) / Math.max(1, puts);
     this.#putMs = Math.max(putMsMin, putMs, (this.#putMs + putMs) / 2);

@@ -18,7 +18,8 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "v
 
 /** Fifty batches of 1,000 puts wait; `ends` has one function for each that was admitted. */
 function aPacing() {
-  const parts = { nowMs: 0, restsMs: [], state: {}, checkpoints: { isSavingBehind: false } };
+  const state = { machine: { revision: 1 } };
+  const parts = { nowMs: 0, restsMs: [], state, checkpoints: { isSavingBehind: false } };
   const pacing = new Pacing({
     ...parts,
     clock: { monotonicMs: () => parts.nowMs },
@@ -32,7 +33,16 @@ function aPacing() {
     }
     return settled();
   };
-  return { parts, pacing, ends, offer };
+  const apply = ({ ms, writes = true }) => {
+    const request = { ...etcd.internalRaftRequestWire.empty(), bulkBatch: aBatch(1) };
+    const applying = (function* () {
+      yield;
+      parts.nowMs += ms;
+      if (writes) state.machine.revision++;
+    })();
+    finish(pacing.observed(request, applying));
+  };
+  return { parts, pacing, ends, offer, apply };
 }
 
 describe("pacing", () => {
@@ -40,22 +50,25 @@ describe("pacing", () => {
     const alone = aPacing();
     await alone.offer();
     assert.equal(alone.ends.length, 20);
-    const { parts, pacing, ends, offer } = aPacing();
+    const { pacing, ends, offer, apply } = aPacing();
     pacing.noteClient();
     await offer();
     assert.equal(ends.length, 2);
-    const request = { ...etcd.internalRaftRequestWire.empty(), bulkBatch: aBatch(1) };
-    const applying = (function* () {
-      yield;
-      parts.nowMs += 100;
-    })();
-    finish(pacing.observed(request, applying));
+    apply({ ms: 100 });
     for (const end of ends.splice(0)) end();
     await settled();
     assert.equal(ends.length, 1);
     pacing.close();
     await settled();
     assert.equal(ends.length, 48);
+  });
+
+  it("does not take the speed of resent batches for that of new ones", async () => {
+    const { ends, offer, apply } = aPacing();
+    apply({ ms: 100 });
+    for (let resent = 0; resent < 50; resent++) apply({ ms: 0, writes: false });
+    await offer();
+    assert.equal(ends.length, 2);
   });
 
   it("admits nothing while a checkpoint is behind, and starts slowly", async () => {
