@@ -138,8 +138,12 @@ export class MixedNetwork {
     });
     const tls = { "cluster.cert_file": this.certificate, "cluster.key_file": key };
     for (const node of all) {
-      // The earlier release lacks this setting.
-      const { "sql.postgres_laddr": _postgres, ...known } = settingsOf(node, all);
+      // The earlier release lacks these settings.
+      const {
+        "sql.postgres_laddr": _postgres,
+        "cluster.anchor_interval": _anchors,
+        ...known
+      } = settingsOf(node, all);
       const settings = {
         ...known,
         ...(node.cluster === "c0" ? tls : {}),

@@ -30,8 +30,10 @@ for (const engine of ["embedded", "cometbft"]) {
       }
       node = new ANode({ home: join(aHome(), "node"), index: 0, cometbft });
       node.init("--consensus.timeout_commit=5ms", "--state-sync.snapshot-interval=0");
-      node.editGenesis(({ consensus_params: { evidence }, app_state: { staking } }) => {
-        staking.params.unbonding_time = "1s";
+      node.editGenesis(({ consensus_params: { evidence }, app_state: modules }) => {
+        modules.staking.params.unbonding_time = "1s";
+        // The node would send transactions of its own.
+        modules.checkpoints = { params: { interval: "0" } };
         Object.assign(evidence, { max_age_num_blocks: "2", max_age_duration: "1" });
       });
       node.start();
