@@ -3,8 +3,12 @@ import assert from "node:assert/strict";
 import { after, before, describe, it } from "mocha";
 import { bigEndian, hexFromBytes } from "@pyralog/chain/base";
 import { addressFromText, bytesFromAddress } from "@pyralog/circuits/notes";
-import type { LocalNetwork } from "../e2e/a-local-network.ts";
-import { sharedNetwork } from "./shared-network.ts";
+import {
+  aHome,
+  removeHome,
+  startLocalNetwork,
+  type LocalNetwork,
+} from "../../e2e/a-local-network.ts";
 
 const price = 1_234_567_000_000_000_000n;
 
@@ -21,10 +25,13 @@ describe("a record with a price", function () {
   const notesOf = (who) => BigInt(told(["shield", "balance", "--from", who]).balances[0].amount);
 
   before(async () => {
-    network = await sharedNetwork();
+    network = await startLocalNetwork({ home: aHome(), clusters: 1 });
   });
 
-  after(() => network.pyralog("cluster", "revoke", "carol", "/for-sale/"));
+  after(async () => {
+    await network.stop();
+    removeHome(network.home);
+  });
 
   it("is sold for its price alone, and no block shows the payee or the amount", async () => {
     const { address } = told(["shield", "address", "--from", "op0"]);
