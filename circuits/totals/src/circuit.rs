@@ -72,7 +72,7 @@ fn pair(layout: &mut Layout, keys: &Keys) -> Statement {
     Statement { digest, first: left.first, count, sum: layout.carried(sum) }
 }
 
-/// The context is a hash of the chain's id and of the commitment that the chain holds.
+/// The context is a hash of the commitment that the chain holds.
 fn wrap(layout: &mut Layout, keys: &Keys) -> Statement {
     let (whole, context) = (layout.child(keys, 0), layout.input::<4>());
     layout.assert_from_start(&whole);

@@ -21,11 +21,11 @@ import {
 } from "#config";
 import { membershipFileName } from "#cluster/drivers";
 import { storedBlocks } from "../chain/stored-blocks.ts";
-import type { NewCluster } from "../cluster/data-directory.ts";
 import {
   numbersFrom,
   restoreRecords,
   textFromRestored,
+  type RestoredCluster,
   type RestoreOptions,
 } from "../cluster/restore.ts";
 import { hasStarted } from "../has-started.ts";
@@ -200,7 +200,10 @@ async function chainNext(own: HomePaths, notes: readonly string[]): Promise<read
   return [...notes, ...(await soleValidatorNext(own))];
 }
 
-function recordsNotice(made: NewCluster | undefined, options: RestoreOptions): readonly string[] {
+function recordsNotice(
+  made: RestoredCluster | undefined,
+  options: RestoreOptions,
+): readonly string[] {
   return made === undefined
     ? ["the backup has no records"]
     : textFromRestored(made, options).split("\n");
@@ -210,9 +213,16 @@ function movedNotice(what: string, path: string | undefined): readonly string[] 
   return path === undefined ? [] : [`the previous ${what} is in ${path}`];
 }
 
-function factsOf({ idEpoch, revision, previous, mergedShards }: NewCluster): object {
+function factsOf({
+  idEpoch,
+  revision,
+  previous,
+  mergedShards,
+  turnedOff,
+}: RestoredCluster): object {
   const merged = mergedShards.length > 0 && { mergedShards };
-  return { idEpoch, revision: String(revision), previousRecords: previous, ...merged };
+  const copy = Object.keys(turnedOff).length > 0 && { turnedOff };
+  return { idEpoch, revision: String(revision), previousRecords: previous, ...merged, ...copy };
 }
 
 /** Returns a notice for the operator if the restore replaces the home's node key. */

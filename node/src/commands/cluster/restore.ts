@@ -7,6 +7,7 @@ import { peerFromUrl } from "#cluster/machine";
 import { CommandError, loadConfig, requireNodeHome } from "#config";
 import { BackupError } from "#cluster/drivers";
 import { epochMax } from "#cluster/obelisk";
+import { copyNotice, isolateCopy } from "./copy-settings.ts";
 import { clusterDirectory, foundCluster, inspectData, type NewCluster } from "./data-directory.ts";
 import { refuseExternal } from "./refuse-external.ts";
 
@@ -26,6 +27,11 @@ export interface RestoreOptions extends RestoreFlags {
   readonly file: string;
   /** A revision that the cluster is known to have reached after the backup. */
   readonly revisionReached?: number | undefined;
+}
+
+export interface RestoredCluster extends NewCluster {
+  /** The former values of the settings that were turned off for a copy. */
+  readonly turnedOff: Readonly<Record<string, string>>;
 }
 
 /** As in etcd, the file ends with the SHA-256 of the preceding bytes. */
@@ -49,7 +55,7 @@ export async function restoreCluster(options: RestoreOptions): Promise<string> {
   return textFromRestored(await restoreRecords(options), options);
 }
 
-export async function restoreRecords(options: RestoreOptions): Promise<NewCluster> {
+export async function restoreRecords(options: RestoreOptions): Promise<RestoredCluster> {
   const { home, file, fence, markCompacted, revisionReached } = options;
   requireNodeHome(home);
   const config = loadConfig({ home, environment: process.env });
@@ -67,7 +73,7 @@ export async function restoreRecords(options: RestoreOptions): Promise<NewCluste
   }
   const content = createReadStream(file, { end: size - 1 });
   try {
-    return await foundCluster(config, {
+    const made = await foundCluster(config, {
       ...numbers,
       found,
       file: content,
@@ -75,12 +81,13 @@ export async function restoreRecords(options: RestoreOptions): Promise<NewCluste
       markCompacted,
       revisionReached,
     });
+    return { ...made, turnedOff: fence === false ? isolateCopy(home) : {} };
   } catch (error) {
     throw error instanceof BackupError ? unusable(file, "no node of this project wrote it") : error;
   }
 }
 
-export function textFromRestored(made: NewCluster, { home, file }: RestoreOptions): string {
+export function textFromRestored(made: RestoredCluster, { home, file }: RestoreOptions): string {
   const { fenced, unfenced } = made;
   const { join, rejoin } = joiningAdvice(home);
   return [
@@ -93,6 +100,7 @@ export function textFromRestored(made: NewCluster, { home, file }: RestoreOption
       ? undefined
       : `the backup's members ${nodesIn(unfenced)} are not fenced; if this cluster replaces ` +
         "theirs, stop them, or restore again with --replace --fence",
+    copyNotice(home, made.turnedOff),
     made.mergedShards.length === 0
       ? undefined
       : `it now holds the keys of all shards. Stop ${made.mergedShards.join(", ")}: ` +

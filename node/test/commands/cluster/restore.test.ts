@@ -6,6 +6,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, it } from "mocha";
 import { concatBytes } from "@pyralog/chain/base";
 import { init, resetCluster, restoreCluster } from "#commands";
+import { savedSetting, saveSettings } from "#config";
 import { backup } from "../../../src/commands/backup/backup.ts";
 import { ACluster, put } from "../../cluster/drivers/a-cluster.ts";
 
@@ -42,6 +43,19 @@ describe("pyralogd cluster restore", () => {
   it("fills an empty home", async () => {
     assert.match(await restoreCluster({ home, file }), /only member of a new cluster/);
     assert.ok(existsSync(join(home, "data/cluster/data.db")));
+  });
+
+  it("keeps a copy from shipping backups and anchoring in the original's name", async () => {
+    const settings = () =>
+      ["backup.url", "cluster.anchor_interval"].map((key) => savedSetting(home, key));
+    const url = `file://${root}/backups`;
+    saveSettings(home, { "backup.url": url });
+    await restoreCluster({ home, file });
+    assert.deepEqual(settings(), [url, "1m"]);
+    const printed = await restoreCluster({ home, file, replace: true, fence: false });
+    assert.deepEqual(settings(), ["", "0s"]);
+    const undo = `config set --home ${home} backup.url=${url} cluster.anchor_interval=1m`;
+    assert.ok(printed.includes(undo), printed);
   });
 
   it("goes on from the revision that a backup of the stopped node then prints", async () => {
