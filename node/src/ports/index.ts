@@ -88,6 +88,8 @@ export interface Table {
   write(batch: readonly TableWrite[]): Promise<void>;
   /** Frees the disk space of deleted and overwritten entries. Absent if the table wastes none. */
   defragment?(): Promise<void>;
+  /** Whether the engine will soon slow all writes down, because its merging has fallen behind. */
+  readonly isCongested?: boolean;
   close(): Promise<void>;
 }
 

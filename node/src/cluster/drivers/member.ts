@@ -111,7 +111,7 @@ export class ClusterMember implements ClusterBackend {
     const ended = (): void => this.pacing.admitWaiting();
     const checkpoints = new Checkpoints({ state, raftLog, groupOf, limits, ended });
     this.#checkpoints = checkpoints;
-    this.pacing = new Pacing({ ...options, state, checkpoints });
+    this.pacing = new Pacing({ ...options, state, table, checkpoints });
     const applied = (): void => {
       this.#checkpoints.consider(options.failed);
       this.levels.consider();

@@ -87,6 +87,10 @@ export class GroupTable {
     return this.#remove(rangeOf(this.#prefix, range));
   }
 
+  get isCongested(): boolean {
+    return this.#table.isCongested === true;
+  }
+
   async defragment(): Promise<void> {
     await this.#table.defragment?.();
   }

@@ -1,6 +1,6 @@
 /** The `Table` port over one RocksDB database. */
 import type { RocksDatabase } from "@harperfast/rocksdb-js";
-import { assert } from "@pyralog/chain/base";
+import { assert, defined } from "@pyralog/chain/base";
 import { PortError, type KeyRange, type Table, type TableWrite } from "#ports";
 import { portErrorFrom } from "../port-error-from.ts";
 import { systemTimers } from "../system.ts";
@@ -21,6 +21,9 @@ const jobProperties = [
   "rocksdb.num-running-compactions",
   "rocksdb.compaction-pending",
 ];
+
+/** RocksDB throttles every write, for seconds, from 20 files in its first level. */
+const congestedFilesMin = 14;
 
 const bufferBytesDefault = 16 * 1024 * 1024;
 /**
@@ -100,6 +103,12 @@ export class RocksTable implements Table {
         jobProperties.some((name) => (this.#database.getDBIntProperty(name) ?? 0) > 0),
       failed: (error) => void (this.#failure ??= this.#portError(error)),
     });
+  }
+
+  get isCongested(): boolean {
+    if (this.#isClosed) return false;
+    const files = this.#database.getDBProperty("rocksdb.num-files-at-level0");
+    return Number(defined(files, "the engine counts its files")) >= congestedFilesMin;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {

@@ -60,6 +60,7 @@ async function filesAfter(batches: number): Promise<number> {
     const count = (): number => readdirSync(path).filter((name) => name.endsWith(".sst")).length;
     if (batches > 1) while (count() === 0) await setTimeout(5);
     for (const { key, value } of writes) assert.deepEqual(table.getSync(key), value);
+    assert.equal(table.isCongested, false);
     return count();
   } finally {
     await table.close();

@@ -4,6 +4,7 @@
  */
 import type { Work } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
+import type { GroupTable } from "#cluster/stores";
 import type { Clock, Timers } from "#ports";
 import type { Checkpoints } from "../checkpoints.ts";
 import type { SavedState } from "../saved-state.ts";
@@ -20,12 +21,15 @@ export const pacingLimits = Object.freeze({
   stuckTicks: 5,
   /** Cleaning runs for this long at a time. With clients, it then rests for as long. */
   cleaningMsMax: 3,
+  /** The longest rest, which is also each one while the table is congested. */
+  restMsMax: 1000,
 });
 
 interface Parts {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly state: Pick<SavedState, "applying" | "machine">;
+  readonly table: Pick<GroupTable, "isCongested">;
   readonly checkpoints: Pick<Checkpoints, "isSavingBehind">;
 }
 
@@ -122,15 +126,18 @@ export class Pacing {
   #hasRoom({ puts }: Batch): boolean {
     if (this.#parts.checkpoints.isSavingBehind) return false;
     if (this.#inFlight.size >= this.#batchesMax) return false;
+    if (this.hasClients && this.#parts.table.isCongested) return false;
     const msMax = this.hasClients ? pacingLimits.bulkMsMax : pacingLimits.bulkAloneMsMax;
     return this.#inFlight.size === 0 || (this.#putsInFlight + puts) * this.#putMs <= msMax;
   }
 
   /** Call between turns of background work, with the time that the last one took. */
   rest(workedMs: number): Promise<void> {
-    const { timers } = this.#parts;
+    const { timers, table } = this.#parts;
     if (!this.hasClients || workedMs < 1) return timers.pause();
-    return new Promise((resolve) => timers.after(workedMs, resolve));
+    const { restMsMax } = pacingLimits;
+    const restMs = table.isCongested ? restMsMax : Math.min(workedMs, restMsMax);
+    return new Promise((resolve) => timers.after(restMs, resolve));
   }
 
   tick(): void {

@@ -87,10 +87,11 @@ export class Reclaimer {
       await pacing.rest(workedMs);
       const startMs = clock.monotonicMs();
       const hasMore = this.#cleanUntil(startMs + pacingLimits.cleaningMsMax);
-      workedMs = clock.monotonicMs() - startMs;
       if (hasMore) checkpoints.consider(failed);
       else await checkpoints.flush();
       if (checkpoints.isBehind || pacing.hasClients) await checkpoints.idle();
+      // The checkpoint counts as work, since it occupies the disk that the log's sync needs.
+      workedMs = clock.monotonicMs() - startMs;
     }
   }
 

@@ -19,7 +19,8 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "v
 /** Fifty batches of 1,000 puts wait; `ends` has one function for each that was admitted. */
 function aPacing() {
   const state = { machine: { revision: 1 } };
-  const parts = { nowMs: 0, restsMs: [], state, checkpoints: { isSavingBehind: false } };
+  const [table, checkpoints] = [{ isCongested: false }, { isSavingBehind: false }];
+  const parts = { nowMs: 0, restsMs: [], state, table, checkpoints };
   const pacing = new Pacing({
     ...parts,
     clock: { monotonicMs: () => parts.nowMs },
@@ -83,6 +84,19 @@ describe("pacing", () => {
     ends.pop()();
     await settled();
     assert.equal(ends.length, 2);
+  });
+
+  it("holds batches and cleaning back from a congested table, beside clients", async () => {
+    const { parts, pacing, ends, offer } = aPacing();
+    parts.table.isCongested = true;
+    pacing.noteClient();
+    await offer(0);
+    await pacing.rest(3);
+    assert.deepEqual([ends.length, parts.restsMs], [0, [pacingLimits.restMsMax]]);
+    parts.table.isCongested = false;
+    pacing.tick();
+    await settled();
+    assert.equal(ends.length, 1);
   });
 
   it("passes batches that are stuck, unless they are being applied", async () => {
