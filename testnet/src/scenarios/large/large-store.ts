@@ -87,11 +87,13 @@ async function fill({ keys, idleMs, say }: LargeStore, running: Running): Promis
     report(done);
   };
   await phases.run({ name: "idle", serving }, () => sleep(idleMs));
-  await phases.run({ name: "ingest", serving }, async () => {
-    await ingestLarge({ url, count: keys, numberAt: (index) => index, progressed });
-    const count = Math.floor(keys / overwrittenEvery);
-    await ingestLarge({ url, count, numberAt: (index) => index * overwrittenEvery, progressed });
-  });
+  await phases.run({ name: "ingest", serving }, () =>
+    ingestLarge({ url, count: keys, numberAt: (index) => index, progressed }),
+  );
+  const count = Math.floor(keys / overwrittenEvery);
+  await phases.run({ name: "overwrite", serving }, () =>
+    ingestLarge({ url, count, numberAt: (index) => index * overwrittenEvery, progressed }),
+  );
 }
 
 /** Replaces a follower, since the removal of a leader costs an election. Returns the new three. */
