@@ -16,6 +16,7 @@ import {
   authorOf,
   ClusterError,
   keysOfRange,
+  writtenRanges,
   type Answer,
   type CommittedValues,
   type KeyRange,
@@ -86,6 +87,24 @@ export class History {
   /** Whether the leader must propose an empty command. An import waits while space is short. */
   hasWork({ mayGrow }: { readonly mayGrow: boolean }): boolean {
     return this.logs.all.some(({ revertedTo }) => revertedTo > 0) || !!this.#nextToWork(mayGrow);
+  }
+
+  /** Counts both branches of a transaction. */
+  refusalOf({ deleteRange, txn }: etcd.InternalRaftRequest): Refusal {
+    if (this.isEmpty || (deleteRange ?? txn) === undefined) return undefined;
+    let count = 0;
+    for (const { from, to } of writtenRanges({ deleteRange, txn })) {
+      if (to === pointOf(from).to) continue;
+      for (const { range } of this.logs.overlapping({ from, to })) {
+        const end = to < range.to ? to : range.to;
+        const logged = { from: from > range.from ? from : range.from, to: end };
+        count += this.logs.context.versions.count(logged);
+      }
+    }
+    const { deletedKeysMax } = historyLimits;
+    if (count <= deletedKeysMax) return undefined;
+    const detail = `${count}; delete them in ranges of at most ${deletedKeysMax}`;
+    return new ClusterError("HISTORY_DELETION_LARGE", detail);
   }
 
   /** Call before each entry. */

@@ -338,7 +338,7 @@ export class KeyValueMachine {
   #refusalOf(request: Request): ClusterError | undefined {
     const error = this.alarms.refusalOf(request) ?? this.auth.check(request, this.leases);
     const { tables, across, shards } = this;
-    const invalid = error ?? tables.refusalOf(request);
+    const invalid = error ?? tables.refusalOf(request) ?? this.history.refusalOf(request);
     return invalid ?? across.checkFree(request) ?? shards.commits.checkFree(request);
   }
 

@@ -261,6 +261,10 @@ const refusals = {
   HISTORY_KEY_UNKNOWN: refusal(notFound, "history: the log has no entry of this key"),
   HISTORY_OVERLAPS: refusal(failedPrecondition, "history: the prefix overlaps a logged one"),
   HISTORY_SPLIT: refusal(failedPrecondition, "history: a logged prefix must be on one shard"),
+  HISTORY_DELETION_LARGE: refusal(
+    invalidArgument,
+    "history: the request deletes too many logged keys",
+  ),
   HISTORY_TOO_SHORT: refusal(grpcStatus.outOfRange, "history: the log is too short"),
 
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),

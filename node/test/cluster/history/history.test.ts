@@ -6,6 +6,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { historyLeafHash } from "@pyralog/chain/history";
 import { verifyConsistency, verifyInclusion } from "@pyralog/chain/merkle";
 import { changesOf, historyMethods, proveChange } from "@pyralog/sdk/history-log";
+import { historyLimits } from "#cluster/history";
 import { kindOfEntry } from "#cluster/mvcc";
 import { aCompaction, aDelete, aGrant, aPut, aTxn, putInside } from "../mvcc/a-cluster.ts";
 import { assertAudited, enabling, erasing, Logged, prefix, storyOf } from "./a-log.ts";
@@ -18,6 +19,10 @@ function aBatch(keys, sequence = 1n) {
   return { bulkBatch: etcd.PackedBatch.from({ client: 1n, sequence, puts }) };
 }
 
+const inside = (range) => ({
+  ...etcd.requestOpWire.empty(),
+  requestDeleteRange: aDelete(range).deleteRange,
+});
 const numbered = (count) => Array.from({ length: count }, (_, at) => `/p/${1000 + at}`);
 const tableText = (cluster) =>
   cluster
@@ -190,6 +195,25 @@ describe("a history", () => {
     }
     assert.ok(logged.machine.sizeInUseBytes > plain.machine.sizeInUseBytes + 5000);
     assert.ok(plain.entries().every(([key]) => kindOfEntry(key) !== "history"));
+  });
+
+  it("HISTORY_DELETION_LARGE: refuses a deletion whose entries would not fit in memory", () => {
+    const cluster = new Logged();
+    for (let batch = 1; batch <= historyLimits.deletedKeysMax / 1000; batch++) {
+      const keys = numbered(1000).map((key) => `${key}/${batch}`);
+      cluster.tell(aBatch(keys, BigInt(batch)));
+    }
+    cluster.tell(aPut("/p/z=1"));
+    cluster.tell(enabling());
+    const { head, machine } = cluster;
+    const { revision } = machine;
+    const halves = aTxn({ success: [inside(["/p/", "/p/15"]), inside(["/p/15", "/q"])] });
+    for (const request of [aDelete(["/", "0"]), halves]) {
+      assert.equal(cluster.tell(request), "HISTORY_DELETION_LARGE");
+    }
+    assert.deepEqual([cluster.head, machine.revision], [head, revision]);
+    cluster.tell(aDelete(["/p/1999", "0"]));
+    assert.equal(machine.revision, revision + 1);
   });
 
   it("refuses bad prefixes and keys, and changes nothing", () => {
