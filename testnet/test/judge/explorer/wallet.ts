@@ -323,7 +323,7 @@ function rolling(this: Mocha.Suite): void {
     await visitor.audit("rollup-accepted");
     await opens();
     visitor.page.setDefaultTimeout(600_000);
-    await visitor.sees(/^5\.9\d+ PYR$/, "dialog .sum");
+    await visitor.sees(/^6 PYR$/, "dialog .sum");
     assert.equal((await client.rollupBalances(friend))[0].balance, parseAmount("2pyr"));
   });
 }
