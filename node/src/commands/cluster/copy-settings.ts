@@ -19,5 +19,5 @@ export function copyNotice(home: string, former: Settings): string | undefined {
   const pairs = Object.entries(former).map(([key, value]) => `${key}=${value}`);
   if (pairs.length === 0) return undefined;
   const undo = shellLine(["pyralogd", "config", "set", "--home", home, ...pairs]);
-  return `a copy neither ships backups nor anchors history; if it replaces the original, run ${undo}`;
+  return `a copy ships no backups and anchors nothing; if it replaces the original, run ${undo}`;
 }

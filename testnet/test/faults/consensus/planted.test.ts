@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { after, before, describe, it } from "mocha";
-import { find, plantedBugs, readSeeds, seedsOf } from "../planted/bugs.ts";
-import type { PlantedBug } from "../planted/planted-bug.ts";
-import { planted, SourceCopy } from "../planted/source-copy.ts";
-import { sized } from "../../../chain/test/sized.ts";
+import { find, plantedBugs, readSeeds, seedsOf } from "../../planted/bugs.ts";
+import type { PlantedBug } from "../../planted/planted-bug.ts";
+import { planted, SourceCopy } from "../../planted/source-copy.ts";
+import { sized } from "../../../../chain/test/sized.ts";
 
 /** The short form finds every eighth bug, and checks that each of the others can be planted. */
 const sought = plantedBugs.filter((_, index) => index % sized({ short: 8, long: 1 }) === 0);
