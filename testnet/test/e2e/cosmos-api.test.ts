@@ -5,6 +5,7 @@ import { after, before, describe, it } from "mocha";
 import { base64FromBytes, bytesFromText, ok, refused } from "@pyralog/chain/base";
 import { bankQueryWires, txBodyWire, txWire } from "@pyralog/chain/codec";
 import { JsonNode, txHash } from "@pyralog/chain/types";
+import { loadEvm } from "@pyralog/contracts";
 import { GrpcClient } from "@pyralog/grpc";
 import { answerFromNode, cosmosServers } from "@pyralog/node/api/cosmos";
 import { ClientMemory, type RpcServer } from "@pyralog/node/api/http";
@@ -34,6 +35,8 @@ describe("Cosmos REST and gRPC", () => {
   let ports: readonly number[];
 
   before(async () => {
+    // `chain.query` cannot wait for it, as a node's driver does.
+    await loadEvm();
     chain = new Chain();
     chain.block();
     chain.block(chain.send({ from: alice, to: bob }));
@@ -220,6 +223,17 @@ describe("Cosmos REST and gRPC", () => {
       const response = ask();
       assert.deepEqual([(await response).status, await read(response, "code")], [status, code]);
     }
+  });
+
+  it("meets no internal error in any query without parameters", async () => {
+    const network = createNetwork();
+    for (const query of network
+      .compose(network.versionsNewest)
+      .modules.flatMap((one) => one.queries)) {
+      const segments = routesOf(query.path)[0]?.segments ?? [];
+      await send(`/${segments.map((one) => (one.startsWith("{") ? "1" : one)).join("/")}`);
+    }
+    assert.deepEqual(errors, []);
   });
 
   it("meets no internal error, whatever a query's parameters are", async () => {
