@@ -5,7 +5,6 @@ import { after, before, describe, it } from "mocha";
 import { base64FromBytes, bytesFromText, ok, refused } from "@pyralog/chain/base";
 import { bankQueryWires, txBodyWire, txWire } from "@pyralog/chain/codec";
 import { JsonNode, txHash } from "@pyralog/chain/types";
-import { loadEvm } from "@pyralog/contracts";
 import { GrpcClient } from "@pyralog/grpc";
 import { answerFromNode, cosmosServers } from "@pyralog/node/api/cosmos";
 import { ClientMemory, type RpcServer } from "@pyralog/node/api/http";
@@ -26,6 +25,14 @@ async function read(response: Promise<Response>, path: string): Promise<unknown>
   return node.value;
 }
 
+/** A contract's query waits for the EVM. */
+async function awaited(work) {
+  for (let step = work.next(); ; step = work.next()) {
+    if (step.done === true) return step.value;
+    await step.value;
+  }
+}
+
 describe("Cosmos REST and gRPC", () => {
   const errors: unknown[] = [];
   const senders: unknown[] = [];
@@ -35,8 +42,6 @@ describe("Cosmos REST and gRPC", () => {
   let ports: readonly number[];
 
   before(async () => {
-    // `chain.query` cannot wait for it, as a node's driver does.
-    await loadEvm();
     chain = new Chain();
     chain.block();
     chain.block(chain.send({ from: alice, to: bob }));
@@ -48,7 +53,7 @@ describe("Cosmos REST and gRPC", () => {
       application: {
         ...blocks.backend.application,
         query: async (asked) =>
-          (await answerFromNode(engine, asked)) ?? chain.query(asked.path, asked),
+          (await answerFromNode(engine, asked)) ?? awaited(chain.application.query(asked)),
       },
       pool: {
         ...blocks.backend.pool,
