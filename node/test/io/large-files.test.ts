@@ -107,6 +107,15 @@ describe("large files", () => {
         while (synced.length <= at) await sleep(5);
       }
       assert.deepEqual(synced, [5, 10, 5]);
+      // A long compaction's file goes on growing behind those of many flushes.
+      for (let number = 10; number < 82; number++) {
+        appendFileSync(join(directory, `0000${number}.sst`), "flushed");
+      }
+      grow("000082.sst");
+      while (synced.length < 4) await sleep(5);
+      grow("000008.blob");
+      while (synced.length < 5) await sleep(5);
+      assert.deepEqual(synced.slice(3), [5, 15]);
       failure = new Error("input/output error");
       grow("000009.sst");
       while (failures.length === 0) await sleep(5);

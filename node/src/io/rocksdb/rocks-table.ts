@@ -97,7 +97,7 @@ export class RocksTable implements Table {
     this.#heldFiles = options.freesGradually === true ? new HeldFiles(path) : undefined;
     this.#writeBack = new WriteBack({
       path,
-      changed: () => this.#heldFiles?.refresh(),
+      changed: () => void this.#heldFiles?.refresh(),
       isBusy: () =>
         this.#defragmentations > 0 ||
         jobProperties.some((name) => (this.#database.getDBIntProperty(name) ?? 0) > 0),

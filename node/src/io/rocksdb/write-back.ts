@@ -2,7 +2,8 @@
  * Syncs RocksDB's new files while they grow, like its `bytes_per_sync`, which the binding does not
  * expose. RocksDB would sync up to 256 MiB at once, and the Raft log's sync would queue behind it.
  */
-import { open, readdir, stat } from "node:fs/promises";
+import { statSync } from "node:fs";
+import { open, readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { errorCodeOf } from "../port-error-from.ts";
@@ -14,19 +15,31 @@ interface Parts {
   /** Whether a flush or a compaction is running or due. */
   readonly isBusy: () => boolean;
   /** Called during a job, if a data file has appeared or gone. */
-  readonly changed?: () => Promise<void> | undefined;
+  readonly changed?: () => void;
   readonly failed: (error: unknown) => void;
 }
 
 const pollMs = 15;
 /** One job runs after another, with a gap. */
 const idlePollsMax = 3;
-/** A flush and a compaction each write one sorted file and one file of large values. */
-const newestCount = 6;
+/**
+ * A compaction's files can be older than those of 36 flushes, after which RocksDB stops writes.
+ * Each job writes a sorted file and one of large values, and a compaction several.
+ */
+const newestCount = 96;
+/** A file that had not grown at the last look is skipped for so many polls. */
+const quietPolls = 3;
+
+interface Watched {
+  readonly path: string;
+  size: number;
+  syncedSize: number;
+  skips: number;
+}
 
 export class WriteBack {
   readonly #parts: Parts;
-  #syncedSizes = new Map<string, number>();
+  #watched = new Map<string, Watched>();
   #listing = "";
   #running: Promise<void> | undefined;
   #isClosed = false;
@@ -63,20 +76,41 @@ export class WriteBack {
     const { path } = this.#parts;
     const names = ((await readdir(path).catch(skipped)) ?? []).filter((one) => dataFile.test(one));
     const listing = names.join();
-    if (listing !== this.#listing) await this.#parts.changed?.();
-    this.#listing = listing;
+    if (listing !== this.#listing) {
+      this.#listing = listing;
+      this.#watch(names);
+      this.#parts.changed?.();
+    }
+    for (const file of this.#watched.values()) {
+      if (file.skips-- > 0) continue;
+      const size = sizeOf(file.path);
+      file.skips = size > file.size ? 0 : quietPolls;
+      file.size = size;
+      if (size - file.syncedSize < unsyncedBytesMax) continue;
+      await syncFile(file.path);
+      file.syncedSize = size;
+    }
+  }
+
+  #watch(names: readonly string[]): void {
     const newest = names
       .toSorted((one, other) => Number.parseInt(other, 10) - Number.parseInt(one, 10))
       .slice(0, newestCount);
-    const sizes = new Map<string, number>();
+    const watched = new Map<string, Watched>();
     for (const name of newest) {
-      const synced = this.#syncedSizes.get(name) ?? 0;
-      const size = (await stat(join(path, name)).catch(skipped))?.size ?? 0;
-      const isDue = size - synced >= unsyncedBytesMax;
-      if (isDue) await syncFile(join(path, name));
-      sizes.set(name, isDue ? size : synced);
+      const path = join(this.#parts.path, name);
+      watched.set(name, this.#watched.get(name) ?? { path, size: -1, syncedSize: 0, skips: 0 });
     }
-    this.#syncedSizes = sizes;
+    this.#watched = watched;
+  }
+}
+
+/** Synchronous, since a busy event loop takes longer for a few turns than RocksDB for a file. */
+function sizeOf(path: string): number {
+  try {
+    return statSync(path).size;
+  } catch (error) {
+    return skipped(error) ?? 0;
   }
 }
 
