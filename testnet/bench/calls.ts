@@ -9,14 +9,13 @@ import { median, summaryOf, type Figure } from "./measure.ts";
 
 type Report = (figure: Figure) => void;
 
-const idleMs = 500;
 /** Until about 50,000 calls, compiling takes up to a third of a node's CPU. */
 const rounds = { warm: 5, measured: 3 };
 const timedPuts = 500;
 const compared = [
-  ["put (goal 0.7)", { ...puts, count: 10_000, idleMs }],
-  ["linearizable read (goal 0.6)", { ...reads.linearizable, count: 15_000, idleMs }],
-  ["serializable read (goal 0.6)", { ...reads.plain, count: 15_000, idleMs }],
+  ["put (goal 0.7)", { ...puts, count: 10_000 }],
+  ["linearizable read (goal 0.6)", { ...reads.linearizable, count: 15_000 }],
+  ["serializable read (goal 0.6)", { ...reads.plain, count: 15_000 }],
 ] as const;
 
 export async function run(report: Report): Promise<void> {

@@ -8,8 +8,6 @@ import { findOriginals } from "./cluster/original.ts";
 import type { Side } from "./cluster/side.ts";
 import type { Figure } from "./measure.ts";
 
-const idleMs = 2_000;
-
 export async function run(report: (figure: Figure) => void): Promise<void> {
   await withSides(findOriginals().slice(0, 1), async (sides) => {
     for (const [keys, isNew, original] of [
@@ -17,7 +15,7 @@ export async function run(report: (figure: Figure) => void): Promise<void> {
       ["new keys", true, transactionsOfNewKeys],
     ] as const) {
       const ours = ingest({ together: 1_000, isNew });
-      const loads = { ours: { ...ours, idleMs }, original: { ...original, idleMs } };
+      const loads = { ours, original };
       await compareLoads(sides, { figure: `bulk ingest, ${keys} (goal 0.33)`, loads, report });
     }
     for (const [version, original] of sides.originals) {

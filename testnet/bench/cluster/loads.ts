@@ -9,8 +9,6 @@ import { messagesOf, type Client } from "./client.ts";
 export interface Load {
   /** Operations of one measured round. */
   readonly count: number;
-  /** For how long the idle cost is measured before a round. */
-  readonly idleMs?: number;
   run(client: Client, count: number): Promise<void>;
 }
 

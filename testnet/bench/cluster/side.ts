@@ -10,8 +10,8 @@ export interface Side {
   stop(): Promise<void>;
 }
 
-/** Long enough to include several blocks of the chain that runs alongside. */
-const idleMsDefault = 4_000;
+/** Each sample includes a block of the chain that runs alongside. */
+const idleSamples = { count: 3, ms: 1_000 };
 const settleMs = 600;
 
 /**
@@ -19,26 +19,32 @@ const settleMs = 600;
  * a shared machine.
  */
 export async function measureCpu({ pids, client }: Side, load: Load): Promise<number> {
-  const idle = await used(pids, () => sleep(load.idleMs ?? idleMsDefault));
+  const idleRate = await idleRateOf(pids);
   const { micros, ms } = await used(pids, () => load.run(client, load.count));
-  return (micros - (idle.micros / idle.ms) * ms) / load.count;
+  return (micros - idleRate * ms) / load.count;
 }
 
 /**
  * For short loads that take turns. Each is charged the checkpoints and collections that follow it,
- * which `measureCpu` would subtract from the next one as idle use. Call it while the side is idle.
+ * which `measureCpu` leaves out. Call it while the side is idle.
  */
 export async function createCpuMeter(side: Side): Promise<(load: Load) => Promise<number>> {
-  const rates: number[] = [];
-  while (rates.length < 3) {
-    const { micros, ms } = await used(side.pids, () => sleep(settleMs));
-    rates.push(micros / ms);
-  }
+  const idleRate = await idleRateOf(side.pids);
   return async (load) => {
     const work = (): Promise<void> => load.run(side.client, load.count).then(() => sleep(settleMs));
     const { micros, ms } = await used(side.pids, work);
-    return (micros - Math.min(...rates) * ms) / load.count;
+    return (micros - idleRate * ms) / load.count;
   };
+}
+
+/** The lowest sample: one with a collection in it would cancel much of a load's cost. */
+async function idleRateOf(pids: readonly number[]): Promise<number> {
+  const rates: number[] = [];
+  while (rates.length < idleSamples.count) {
+    const { micros, ms } = await used(pids, () => sleep(idleSamples.ms));
+    rates.push(micros / ms);
+  }
+  return Math.min(...rates);
 }
 
 async function used(

@@ -23,10 +23,9 @@ interface Version {
   readonly rounds: number;
 }
 
-const idleMs = 500;
 const loads: ReadonlyMap<string, Load> = new Map([
-  ["put", { ...puts, count: 10_000, idleMs }],
-  ["linearizable read", { ...reads.linearizable, count: 15_000, idleMs }],
+  ["put", { ...puts, count: 10_000 }],
+  ["linearizable read", { ...reads.linearizable, count: 15_000 }],
 ]);
 const bulkHundreds = 3_000;
 const bulkLoads: ReadonlyMap<string, Load> = new Map([
