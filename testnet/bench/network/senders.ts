@@ -1,8 +1,11 @@
 /** Genesis accounts, and their transactions signed before timing starts. */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
 import { bytesFromText, base64FromBytes } from "@pyralog/chain/base";
 import type { Any } from "@pyralog/chain/codec";
 import { bech32FromBytes, createNativeCrypto, ethAddress, sha256 } from "@pyralog/chain/crypto";
 import { sendMessage, signTx } from "@pyralog/sdk/client";
+import { ownRoot } from "./local.ts";
 
 const crypto = createNativeCrypto();
 const denom = "apyr";
@@ -26,13 +29,14 @@ export function createSenders(count: number): readonly Sender[] {
   });
 }
 
-/** A genesis merge patch that funds the senders, replacing the operators and their stake. */
-export function genesisPatch(
-  senders: readonly Sender[],
-  { hasCheckpoints = true }: { readonly hasCheckpoints?: boolean } = {},
-): object {
+/**
+ * A genesis merge patch that funds the senders, replacing the operators and their stake. `root` is
+ * the clone that reads it.
+ */
+export function genesisPatch(senders: readonly Sender[], root: string = ownRoot): object {
   const coins = [{ denom, amount: (10n ** 24n).toString() }];
   const balances = senders.map(({ address }) => ({ address, coins }));
+  const hasCheckpoints = existsSync(join(root, "governance/src/checkpoints"));
   // Disable checkpoints, whose transactions would distort the count.
   const checkpoints = hasCheckpoints ? { params: { interval: "0" } } : undefined;
   return { app_state: { bank: { balances }, staking: null, checkpoints } };

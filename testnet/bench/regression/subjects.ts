@@ -64,7 +64,8 @@ export async function startCalls({ root, basePort }: Version): Promise<Subject> 
 /** Four validators. */
 export async function startTransfers({ root, basePort, rounds }: Version): Promise<Subject> {
   const senders = createSenders(sendersCount);
-  const local = await startLocal(genesisPatch(senders), { root, basePort, clusters: 4, nodes: 1 });
+  const shape = { root, basePort, clusters: 4, nodes: 1 };
+  const local = await startLocal(genesisPatch(senders, root), shape);
   try {
     const txs = await signSendsFor(local, { senders, rounds: rounds * transfersPerSender });
     return { works: ["transfer"], measure: transferring(local, txs), stop: () => local.stop() };

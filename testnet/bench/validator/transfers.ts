@@ -2,8 +2,6 @@
  * Loads four Pyralog validators with signed transfers, and four CometBFT ones with as many bytes
  * for its key-value store, which checks no signature. Lag is measured as the latency of `/health`.
  */
-import { existsSync } from "node:fs";
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Yardstick } from "#processes";
 import { summaryOf } from "../measure.ts";
@@ -66,9 +64,8 @@ async function measureOurs({ scale }: Pick<Comparison, "scale">): Promise<OurSid
   const accounts = createSenders(senders);
   const root =
     process.argv.find((word) => word.startsWith(rootFlag))?.slice(rootFlag.length) ?? ownRoot;
-  const hasCheckpoints = existsSync(join(root, "governance/src/checkpoints"));
   const shape = { basePort: 31_656, clusters: 4, nodes: 1, root };
-  const local = await startLocal(genesisPatch(accounts, { hasCheckpoints }), shape);
+  const local = await startLocal(genesisPatch(accounts, root), shape);
   try {
     const { nodes } = local;
     const rounds = (warmRounds.ours + measuredRounds) * scale;
