@@ -26,18 +26,23 @@ export interface Acknowledged {
   readonly code: number;
 }
 
+const checksAtOnce = 16;
+
 /** @throws ScenarioError `TX_LOST` if the node's record differs from the acknowledgement. */
 export async function checkAcknowledged(
   node: { readonly name: string; readonly rpc: Rpc },
   acknowledged: readonly Acknowledged[],
 ): Promise<void> {
-  for (const { hash, height, code } of acknowledged) {
+  const check = async ({ hash, height, code }: Acknowledged): Promise<void> => {
     const found = await findTx(node.rpc, hash);
-    if (found?.height === height && found.code === code) continue;
+    if (found?.height === height && found.code === code) return;
     throw new ScenarioError({
       code: "TX_LOST",
       facts: { node: node.name, hash, height, found: found?.height ?? "nowhere" },
     });
+  };
+  for (let at = 0; at < acknowledged.length; at += checksAtOnce) {
+    await Promise.all(acknowledged.slice(at, at + checksAtOnce).map(check));
   }
 }
 
