@@ -8,12 +8,12 @@ import { createServer } from "node:net";
 import { planNodes } from "../../src/processes/plan.ts";
 import { isPortFree } from "../../src/processes/ports.ts";
 
-const size = 300;
+export const size = 300;
 /**
- * Below the ephemeral range and apart from the product's defaults. The gaps hold the REST ports of
- * the blocks before them.
+ * Below the ephemeral range, apart from the product's defaults, and above 10,080, the highest port
+ * that `fetch` refuses. The gaps hold the REST ports of the blocks before them.
  */
-const blocks = [10_000, 12_700, 15_400].flatMap((zone) =>
+export const blocks = [10_100, 12_700, 15_400].flatMap((zone) =>
   [0, 1, 2, 3].map((index) => zone + index * size),
 );
 
