@@ -87,18 +87,27 @@ function wasClosed(error: unknown): boolean {
 }
 
 function unreachable(url: string, cause?: unknown): ClientError {
-  // A page cannot tell a refusal by CORS from a node that is down.
-  const remedy =
-    "document" in globalThis
-      ? "check that it runs, and that its rpc.cors_allowed_origins allows this page"
-      : "start a local network with `npx pyralog-testnet start`, or name another node with " +
-        "--node URL";
   return new ClientError({
     code: "NODE_UNREACHABLE",
-    message: `no node answers at ${url}; ${remedy}`,
+    message: `no node answers at ${url}; ${remedyFor(cause)}`,
     facts: { url },
     cause,
   });
+}
+
+function remedyFor(cause: unknown): string {
+  if (
+    cause instanceof Error &&
+    cause.cause instanceof Error &&
+    cause.cause.message === "bad port"
+  ) {
+    return "Node.js and browsers block that port, so give the node's rpc.laddr another";
+  }
+  // A page cannot tell a refusal by CORS from a node that is down.
+  return "document" in globalThis
+    ? "check that it runs, and that its rpc.cors_allowed_origins allows this page"
+    : "start a local network with `npx pyralog-testnet start`, or name another node with " +
+        "--node URL";
 }
 
 /** The readable text of CometBFT's errors is in `data`. */

@@ -43,6 +43,13 @@ describe("createRpc", () => {
     );
   });
 
+  it("NODE_UNREACHABLE: names a port that fetch blocks as the cause", async () => {
+    await assert.rejects(
+      createRpc("http://127.0.0.1:10080").call("status"),
+      refusesWith("NODE_UNREACHABLE", /block that port.*rpc\.laddr/),
+    );
+  });
+
   it("NODE_UNREACHABLE: the server is not a node", async () => {
     for (const body of ["<html>", "{}", "[]", "null", '{"jsonrpc":"1.0"}']) {
       const rpc = createRpc("http://node", { fetch: answering(body) });
