@@ -40,6 +40,7 @@ import type { Answer } from "./proposals.ts";
 import { PeerRequests, type Asked } from "./peer-requests.ts";
 import { DamageWatch } from "./upkeep/damage-watch.ts";
 import { Pacing } from "./upkeep/pacing.ts";
+import { ReadAhead } from "./upkeep/read-ahead.ts";
 import { Reclaimer } from "./upkeep/reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
 import { SpaceWatch } from "./upkeep/space-watch.ts";
@@ -87,6 +88,7 @@ export class ClusterMember implements ClusterBackend {
   readonly #duties: LeaderDuties;
   readonly #presence: OwnPresence;
   readonly #reclaimer: Reclaimer;
+  readonly #readAhead: ReadAhead;
   readonly #space: SpaceWatch;
   readonly #held: BlockedWrites;
   #follower: Follower | undefined;
@@ -141,6 +143,7 @@ export class ClusterMember implements ClusterBackend {
     this.levels = new MemberLevels({ ...parts, group: first });
     this.#duties = new LeaderDuties({ group: first, state, clock });
     this.#reclaimer = new Reclaimer(upkeep);
+    this.#readAhead = new ReadAhead(upkeep);
     this.#space = new SpaceWatch({ ...options, group: first, state, reclaimer: this.#reclaimer });
     this.partitions = new PartitionCoordinator({ ...parts, first });
     this.#held = new BlockedWrites({ clock, machine: () => state.machine });
@@ -163,6 +166,7 @@ export class ClusterMember implements ClusterBackend {
       exchange: this.#exchange,
       questions: this.#questions,
       duties: this.#duties,
+      readAhead: this.#readAhead,
       groupOf: (number) => this.#groupOf(number),
       knows: (node) => this.knows(node),
       log: this.#options.log,
@@ -223,11 +227,13 @@ export class ClusterMember implements ClusterBackend {
     this.#questions.close();
     this.#held.close();
     this.pacing.close();
+    this.#readAhead.close();
     this.#applier.close();
     await Promise.all([this.#group.close(), this.#others.close(), this.#reclaimer.close()]);
   }
 
   async propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
+    if (request.bulkBatch !== undefined) await this.#readAhead.prepare(request.bulkBatch);
     const error = this.outOfService ?? checkProposal(request);
     if (error !== undefined) return refused(error);
     if (this.#space.isOverQuota && isGrowing(request)) await this.#space.look();

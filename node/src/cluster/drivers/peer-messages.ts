@@ -42,6 +42,8 @@ export const questionWire = message("pyralog.cluster.v1.Question", {
   allocateIds: optional(7, etcd.allocateIdsRequestWire),
   /** Requests a transfer of a state that is newer than this entry. */
   state: optional(8, message("pyralog.cluster.v1.WantedState", { after: safeUint64(1) })),
+  /** Keys whose index pages a batch is about to need. Earlier releases ignore it. */
+  readAhead: optional(9, message("pyralog.cluster.v1.ReadAhead", { keys: byteStrings(1) })),
 });
 export type Question = MessageValue<typeof questionWire>;
 

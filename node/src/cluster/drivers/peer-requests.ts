@@ -66,6 +66,7 @@ const noQuestion = {
   piece: undefined,
   allocateIds: undefined,
   state: undefined,
+  readAhead: undefined,
 };
 
 /** A member of another version may know more codes. */

@@ -12,6 +12,7 @@ import type { PeerRequests } from "./peer-requests.ts";
 import type { SavedState } from "./saved-state.ts";
 import type { Standing } from "./membership/standing.ts";
 import type { StateExchange } from "./state-exchange.ts";
+import type { ReadAhead } from "./upkeep/read-ahead.ts";
 
 /** The first partition's group. Its log also orders the entries of all groups. */
 export const firstGroup = 0;
@@ -24,6 +25,7 @@ interface Parts {
   readonly exchange: StateExchange;
   readonly questions: PeerRequests;
   readonly duties: LeaderDuties;
+  readonly readAhead: ReadAhead;
   readonly partitions: PartitionCoordinator;
   readonly groupOf: (number: number) => Group | undefined;
   readonly knows: (node: PeerId) => boolean;
@@ -91,11 +93,12 @@ export class PeerTraffic {
     this.#parts.groupOf(from.group)?.receive(message);
   }
 
-  async #answer({ piece, state, ...asked }: Question, from: PeerId): Promise<bigint> {
+  async #answer({ piece, state, readAhead, ...asked }: Question, from: PeerId): Promise<bigint> {
     const { exchange, partitions, duties } = this.#parts;
     const { moveLeader } = asked;
     if (piece !== undefined) await exchange.take(piece, from);
     else if (state !== undefined) exchange.give(from, state.after);
+    else if (readAhead !== undefined) await this.#parts.readAhead.answer(readAhead.keys);
     else if (moveLeader !== undefined) await partitions.handOver(moveLeader);
     else return duties.answer(asked);
     return 0n;

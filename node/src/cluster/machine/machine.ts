@@ -242,6 +242,14 @@ export class KeyValueMachine {
     return recordsOf(this.#versions, read).kvs[0];
   }
 
+  /** Caches the key's index page. Returns whether that took a read from the engine. */
+  readAhead(key: string): boolean {
+    const { cache } = this.#versions;
+    const { misses } = cache;
+    this.#versions.history(key);
+    return cache.misses > misses;
+  }
+
   /**
    * Watches are pulled: call `take` until it returns nothing, and again after each `wake`. The
    * request must already be validated.
