@@ -28,6 +28,7 @@ import {
   type Host,
   type Routes,
 } from "#cluster/replicas";
+import { LeasedKeys } from "./leased-keys.ts";
 import { historyLimits } from "./limits.ts";
 import type { Log } from "./log.ts";
 import { Logs } from "./logs.ts";
@@ -46,10 +47,14 @@ const nonceDomain = bytesFromLatin1("pyralog history nonce\n");
 export class History {
   readonly logs: Logs;
   readonly #parts: Parts;
+  readonly #leased: LeasedKeys;
 
   constructor(parts: Parts) {
     this.#parts = parts;
     this.logs = new Logs(parts);
+    const { leases } = parts.keyspace;
+    const keysMax = historyLimits.deletedKeysMax;
+    this.#leased = new LeasedKeys({ leases, logs: this.logs, keysMax });
   }
 
   /** Otherwise each proposal needs a time and entropy. */
@@ -89,9 +94,14 @@ export class History {
     return this.logs.all.some(({ revertedTo }) => revertedTo > 0) || !!this.#nextToWork(mayGrow);
   }
 
+  refusalOf(request: etcd.InternalRaftRequest): Refusal {
+    if (this.isEmpty) return undefined;
+    return this.#checkDeletions(request) ?? this.#leased.refusalOf(request);
+  }
+
   /** Counts both branches of a transaction. */
-  refusalOf({ deleteRange, txn }: etcd.InternalRaftRequest): Refusal {
-    if (this.isEmpty || (deleteRange ?? txn) === undefined) return undefined;
+  #checkDeletions({ deleteRange, txn }: etcd.InternalRaftRequest): Refusal {
+    if ((deleteRange ?? txn) === undefined) return undefined;
     let count = 0;
     for (const { from, to } of writtenRanges({ deleteRange, txn })) {
       if (to === pointOf(from).to) continue;
@@ -120,7 +130,8 @@ export class History {
   /** @yields between batches of keys */
   *apply({ enable, erase }: etcd.HistoryCommand): Work<Result<Answer, ClusterError>> {
     if (erase !== undefined) return yield* this.#erase(erase.key);
-    const error = enable && this.#checkEnable(enable.prefix);
+    const error =
+      enable && (this.#checkEnable(enable.prefix) ?? (yield* this.#checkLeases(enable.prefix)));
     if (error !== undefined) return refused(error);
     const log = enable ? this.#enable(enable.prefix) : this.#nextToWork(true);
     if (log?.state.erasures.length === 0) yield* log.importMore();
@@ -161,6 +172,12 @@ export class History {
     if (this.#parts.routes.checkLocal(read, "read") === undefined) return undefined;
     const detail = `another cluster has keys of ${describeRange(range)}; enable the history there`;
     return new ClusterError("HISTORY_INVALID", detail);
+  }
+
+  *#checkLeases(encoded: Uint8Array): Work<Refusal> {
+    const prefix = latin1FromBytes(encoded);
+    if (this.logs.holding(prefix) !== undefined) return undefined;
+    return yield* this.#leased.checkRange(rangeOfPrefix(prefix));
   }
 
   #checkShard(range: KeyRange): Refusal {

@@ -265,6 +265,7 @@ const refusals = {
     invalidArgument,
     "history: the request deletes too many logged keys",
   ),
+  HISTORY_LEASE_FULL: refusal(failedPrecondition, "history: too many logged keys for one lease"),
   HISTORY_TOO_SHORT: refusal(grpcStatus.outOfRange, "history: the log is too short"),
 
   ID_KIND_UNKNOWN: refusal(invalidArgument, "unknown kind of id"),

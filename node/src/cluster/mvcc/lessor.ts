@@ -80,6 +80,8 @@ export function unsharedLease(encoded: Uint8Array): Uint8Array {
 }
 
 export class Lessor {
+  /** Hears of each key whose lease changes; zero is none. */
+  keyObserver: ((key: string, change: { before: bigint; after: bigint }) => void) | undefined;
   readonly #store: Notes;
   readonly #map: StoredMap;
   readonly #ttlMin: number;
@@ -199,6 +201,11 @@ export class Lessor {
     }
   }
 
+  /** @yields the lease of each key in `leasedIn` */
+  *leasesIn({ from, to }: KeyRange): Generator<bigint, undefined> {
+    for (const [, id] of this.#map.within({ from: byKey + from, to: byKey + to })) yield BigInt(id);
+  }
+
   grant({ id, ttl }: etcd.LeaseGrantRequest, grantedAt: number): Result<Lease, ClusterError> {
     const error = this.checkGrant({ id, ttl });
     if (error !== undefined) return refused(error);
@@ -258,6 +265,7 @@ export class Lessor {
     const map = this.#map;
     const before = this.leaseOf(key);
     if (before === id) return;
+    this.keyObserver?.(key, { before, after: id });
     if (before !== 0n) map.delete(folderOf(before) + key);
     if (this.#over.has(before) && this.firstKey(before) === undefined) this.#over.delete(before);
     if (id === 0n) return map.delete(byKey + key);
