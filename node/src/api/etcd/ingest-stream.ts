@@ -39,7 +39,11 @@ async function write({
     if (call.signal.aborted) throw new ClusterError("STOPPED");
     return await handler.propose({ bulkBatch }, call);
   };
-  const proposed = handler.backend.pacing?.admit(count, propose) ?? propose();
+  const prepare = async (): Promise<Outcome> => {
+    if (!handler.isAnonymous(call)) await handler.backend.readAhead?.prepare(bulkBatch);
+    return await propose();
+  };
+  const proposed = handler.backend.pacing?.admit(count, prepare) ?? propose();
   const outcome = await proposed.catch(async (error: unknown) => {
     const isEarly = error instanceof ClusterError && error.code === "BULK_BATCH_MISSING";
     if (!isEarly || before === undefined) throw error;

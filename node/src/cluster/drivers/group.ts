@@ -132,6 +132,7 @@ export class Group {
     request: Partial<etcd.InternalRaftRequest>,
     offer: (write: Write) => void,
   ): Promise<Answer> {
+    if (this.#isClosed) return Promise.resolve(refused(new ClusterError("STOPPED")));
     const waiting = this.#proposals.add();
     if (waiting === undefined)
       return Promise.resolve(refused(new ClusterError("REQUESTS_TOO_MANY")));

@@ -73,6 +73,7 @@ export class ClusterMember implements ClusterBackend {
   readonly levels: MemberLevels;
   readonly standing: Standing;
   readonly pacing: Pacing;
+  readonly readAhead: ReadAhead;
   readonly damage: DamageWatch;
   readonly #options: MemberOptions;
   readonly #traffic: PeerTraffic;
@@ -88,7 +89,6 @@ export class ClusterMember implements ClusterBackend {
   readonly #duties: LeaderDuties;
   readonly #presence: OwnPresence;
   readonly #reclaimer: Reclaimer;
-  readonly #readAhead: ReadAhead;
   readonly #space: SpaceWatch;
   readonly #held: BlockedWrites;
   #follower: Follower | undefined;
@@ -143,7 +143,7 @@ export class ClusterMember implements ClusterBackend {
     this.levels = new MemberLevels({ ...parts, group: first });
     this.#duties = new LeaderDuties({ group: first, state, clock });
     this.#reclaimer = new Reclaimer(upkeep);
-    this.#readAhead = new ReadAhead(upkeep);
+    this.readAhead = new ReadAhead(upkeep);
     this.#space = new SpaceWatch({ ...options, group: first, state, reclaimer: this.#reclaimer });
     this.partitions = new PartitionCoordinator({ ...parts, first });
     this.#held = new BlockedWrites({ clock, machine: () => state.machine });
@@ -166,7 +166,7 @@ export class ClusterMember implements ClusterBackend {
       exchange: this.#exchange,
       questions: this.#questions,
       duties: this.#duties,
-      readAhead: this.#readAhead,
+      readAhead: this.readAhead,
       groupOf: (number) => this.#groupOf(number),
       knows: (node) => this.knows(node),
       log: this.#options.log,
@@ -227,13 +227,12 @@ export class ClusterMember implements ClusterBackend {
     this.#questions.close();
     this.#held.close();
     this.pacing.close();
-    this.#readAhead.close();
+    this.readAhead.close();
     this.#applier.close();
     await Promise.all([this.#group.close(), this.#others.close(), this.#reclaimer.close()]);
   }
 
   async propose(request: Partial<etcd.InternalRaftRequest>): Promise<Answer> {
-    if (request.bulkBatch !== undefined) await this.#readAhead.prepare(request.bulkBatch);
     const error = this.outOfService ?? checkProposal(request);
     if (error !== undefined) return refused(error);
     if (this.#space.isOverQuota && isGrowing(request)) await this.#space.look();

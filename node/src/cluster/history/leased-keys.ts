@@ -55,10 +55,14 @@ export class LeasedKeys {
     const counts = new Map<bigint, number>();
     let visited = 0;
     for (const id of leases.leasesIn(range)) {
-      const count = (counts.get(id) ?? this.#countOf(id)) + 1;
+      const known = counts.get(id);
+      const count = (known ?? this.#countOf(id)) + 1;
       if (count > keysMax) return this.#refusal(id, "move some to another lease first");
       counts.set(id, count);
-      if (++visited % keysPerStep === 0) yield;
+      visited += known === undefined ? count : 1;
+      if (visited < keysPerStep) continue;
+      visited = 0;
+      yield;
     }
     return undefined;
   }

@@ -47,6 +47,8 @@ export interface ClusterBackend {
   readonly damage?: { readonly isFound: boolean; disarm(): void };
   /** Holds a bulk batch of so many puts back until it would not delay other clients for long. */
   readonly pacing?: { admit<Value>(puts: number, propose: () => Promise<Value>): Promise<Value> };
+  /** Resolves when the members have cached what the batch needs, or have had their time for it. */
+  readonly readAhead?: { prepare(batch: etcd.BulkBatch): Promise<void> };
   /** Absent if the cluster cannot be partitioned. */
   readonly partitions?: PartitionControl;
   /** The feature levels of the members' releases, where the cluster has a list of members. */

@@ -19,8 +19,8 @@ export const pacingLimits = Object.freeze({
   presenceTicks: 20,
   /** Batches that wait so long for something else, like a lock, stop counting as in flight. */
   stuckTicks: 5,
-  /** The longest that a batch waits for the members to read its index pages. */
-  readAheadMsMax: 1000,
+  /** A batch waits so long for the members to read its index pages: less than `stuckTicks`. */
+  readAheadMsMax: 400,
   /** Cleaning runs for this long at a time. With clients, it then rests for as long. */
   cleaningMsMax: 3,
   /** The longest rest, which is also each one while the table is congested. */

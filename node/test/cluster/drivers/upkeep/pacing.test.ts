@@ -145,7 +145,10 @@ describe("a cluster with background work", () => {
         receive: async () => batches.shift(),
         send: async ({ sequence }) => void receipts.push(sequence),
       };
-      const ingesting = ingest({ backend, propose, header: () => undefined }, call);
+      const ingesting = ingest(
+        { backend, propose, header: () => undefined, isAnonymous: () => false },
+        call,
+      );
       let passedMax = 0;
       for (await cluster.sleep(1); receipts.length < 20; await cluster.sleep(20)) {
         const before = backend.machine.revision;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { describe, it } from "mocha";
 import { pacingLimits } from "#cluster/drivers";
+import { ingest } from "../../../../src/api/etcd/ingest-stream.ts";
 import { aPut } from "../../mvcc/a-cluster.ts";
 import { ACluster, get, put } from "../a-cluster.ts";
 
@@ -14,6 +15,27 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "o
 }
 
 const scattered = aBatch(21, { count: 100, step: keys / 100, value: "new" });
+
+/** Sends batches in one stream. Resolves with each one's revision. */
+async function send(member, requests, signal = { aborted: false }) {
+  const [left, revisions] = [[...requests], []];
+  const propose = async (request) => {
+    const answer = await member.propose(request);
+    if (answer.kind === "refused") throw answer.error;
+    return answer.value;
+  };
+  await ingest(
+    { backend: member, propose, header: (revision) => revision, isAnonymous: () => false },
+    {
+      requestBytes: 1,
+      decodedBytes: 1,
+      signal,
+      receive: async () => left.shift()?.bulkBatch,
+      send: async ({ header }) => void revisions.push(header),
+    },
+  );
+  return revisions;
+}
 
 /** Three members with empty caches. `reads` has each one's reads within entries. */
 async function inColdCluster(test, cacheBytes?: number) {
@@ -49,14 +71,14 @@ describe("reading ahead of a bulk batch", () => {
   it("leaves no member a page to read while other writes wait", () =>
     inColdCluster(async ({ cluster, member, reads }) => {
       await put(member, ["probe", "1"]);
-      assert.equal((await member.propose(scattered)).kind, "ok");
+      await send(member, [scattered]);
       for (const one of cluster.members.values()) assert.equal(await get(one, keyOf(200)), "new");
       assert.deepEqual(reads, [0, 0, 0]);
     }));
 
   it("does not happen without other clients", () =>
     inColdCluster(async ({ cluster, member, reads }) => {
-      await member.propose(scattered);
+      await send(member, [scattered]);
       await cluster.sleep(1000);
       assert.ok(Math.min(...reads) >= 100, `the members read ${reads.join(", ")} pages`);
     }));
@@ -65,11 +87,29 @@ describe("reading ahead of a bulk batch", () => {
     inColdCluster(async ({ member }) => {
       await put(member, ["probe", "1"]);
       const { revision } = member.machine;
-      const batches = [scattered, aBatch(22, { count: 1 })].map((one) => member.propose(one));
+      const batches = [scattered, aBatch(22, { count: 1 })].map(async (one) => {
+        await member.readAhead.prepare(one.bulkBatch);
+        return member.propose(one);
+      });
       assert.equal((await put(member, ["probe", "2"])).revision, revision + 1);
       const written = (await Promise.all(batches)).map(({ value }) => value.writtenAt - revision);
       assert.deepEqual(written, [2, 3]);
     }));
+
+  it("drops the batch if its stream ends meanwhile, or its member stops", async () => {
+    for (const end of [(signal) => (signal.aborted = true), (_, member) => member.stop()]) {
+      await inColdCluster(async ({ cluster, member }) => {
+        await put(member, ["probe", "1"]);
+        const signal = { aborted: false };
+        const refusal = assert.rejects(send(member, [scattered], signal), { code: "STOPPED" });
+        await cluster.sleep(0);
+        await end(signal, member);
+        await refusal;
+        await cluster.sleep(5000);
+        assert.equal(await get(cluster.member("m1"), keyOf(200)), "old");
+      });
+    }
+  });
 
   it("waits only once, and briefly, for a member that does not answer", () =>
     inColdCluster(async ({ cluster }) => {
@@ -82,7 +122,7 @@ describe("reading ahead of a bulk batch", () => {
       for (const batch of [scattered, aBatch(22, { count: 100, from: 100, step: keys / 100 })]) {
         await put(member, ["probe", "1"]);
         const startMs = cluster.world.nowMs;
-        assert.equal((await member.propose(batch)).kind, "ok");
+        await send(member, [batch]);
         waits.push(Math.round((cluster.world.nowMs - startMs) / readAheadMsMax));
       }
       assert.deepEqual(waits, [1, 0]);
@@ -93,7 +133,7 @@ describe("reading ahead of a bulk batch", () => {
       await put(member, ["probe", "1"]);
       const { cache } = member.machine.storage;
       const { misses } = cache;
-      assert.equal((await member.propose(scattered)).kind, "ok");
+      await send(member, [scattered]);
       const ahead = cache.misses - misses - reads[0];
       assert.ok(ahead > 0 && ahead < 50, `${ahead} pages were read ahead`);
     }, 128 * 1024));
@@ -102,10 +142,10 @@ describe("reading ahead of a bulk batch", () => {
     inColdCluster(async ({ cluster, member }) => {
       await put(member, ["probe", "1"]);
       cluster.tableErrors = { read: new Error("the disk failed once") };
-      const proposed = member.propose(scattered);
+      const sent = send(member, [scattered]);
       await cluster.sleep(0);
       cluster.tableErrors = {};
-      assert.equal((await proposed).kind, "ok");
+      await sent;
       assert.equal(await get(member, keyOf(200)), "new");
     }));
 });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, describe, it } from "mocha";
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
+import { ClusterError } from "#cluster/mvcc";
 import { etcd } from "@pyralog/chain/codec";
 import {
   aDelete,
@@ -139,6 +140,11 @@ describe("a part of a transaction across clusters", () => {
     cluster.do("nothing", defining(cluster.machine, aTable({ prefix: "a/", isStrict: true })));
     const fitting = aPart(2, { success: [putInside("a/1={}")] });
     assert.deepEqual(bring(aPart(1, put), fitting), ["table", "yes"]);
+  });
+
+  it("is refused if it would exceed a limit of a history log", () => {
+    cluster.machine.history.refusalOf = ({ txn }) => txn && new ClusterError("HISTORY_LEASE_FULL");
+    assert.deepEqual(bring(aPart(1, put)), ["space"]);
   });
 
   it("is refused while the cluster is out of space", () => {

@@ -35,6 +35,8 @@ const reasons: Readonly<Record<string, string>> = {
   SPACE_EXCEEDED: "space",
   TABLE_MISFIT: "table",
   CORRUPT: "space",
+  HISTORY_DELETION_LARGE: "space",
+  HISTORY_LEASE_FULL: "space",
   OPERATIONS_TOO_MANY: "malformed",
 };
 
