@@ -9,10 +9,61 @@ import { LeasedKeys } from "../../../src/cluster/history/leased-keys.ts";
 import { aDelete, aGrant, aPut, aTxn } from "../mvcc/a-cluster.ts";
 import { enabling, Logged } from "./a-log.ts";
 
-const putsOf = (keys, lease) => keys.map((key) => aPut(`${key}=v`, { lease }).put);
+const leased = (key, lease = 7n) => aPut(`${key}=v`, { lease });
+const putsOf = (keys, lease) => keys.map((key) => leased(key, lease).put);
 
 function aTxnOf(puts) {
   return aTxn({ success: puts.map((put) => ({ ...etcd.requestOpWire.empty(), requestPut: put })) });
+}
+
+const keysMax = 60;
+const prefixOf = (key: string) => key.slice(0, 3);
+
+function isOver(leases: Map<string, bigint>, logged: Set<string>) {
+  const ids = [...leases].filter(([key]) => logged.has(prefixOf(key))).map(([, id]) => id);
+  return [1n, 2n].some((id) => ids.filter((one) => one === id).length > keysMax);
+}
+
+/** Makes each change that the limit allows, both in a cluster and in plain maps. */
+class Model {
+  cluster = new Logged();
+  leases = new Map<string, bigint>();
+  logged = new Set<string>();
+  limit = new LeasedKeys({
+    leases: this.cluster.machine.leases,
+    logs: this.cluster.machine.history.logs,
+    keysMax,
+  });
+
+  put({ keys, lease }) {
+    const after = new Map([...this.leases, ...keys.map((key) => [key, lease])]);
+    const request = aTxnOf(putsOf(keys, lease));
+    const isRefused = this.limit.refusalOf(request) !== undefined;
+    assert.equal(isRefused, isOver(after, this.logged));
+    if (isRefused) return;
+    this.cluster.tell(request);
+    this.leases = after;
+  }
+
+  delete({ keys }) {
+    for (const key of keys) this.cluster.tell(aDelete(key));
+    for (const key of keys) this.leases.delete(key);
+  }
+
+  revoke({ lease }) {
+    this.cluster.tell({ leaseRevoke: { id: lease } });
+    this.leases = new Map([...this.leases].filter(([, id]) => id !== lease));
+  }
+
+  enable({ keys }) {
+    const prefix = prefixOf(keys[0]);
+    if (this.logged.has(prefix)) return;
+    const isRefused = finish(this.limit.checkRange(rangeOfPrefix(prefix))) !== undefined;
+    assert.equal(isRefused, isOver(this.leases, new Set([...this.logged, prefix])));
+    if (isRefused) return;
+    this.cluster.tell(enabling(prefix));
+    this.logged.add(prefix);
+  }
 }
 
 describe("the logged keys of a lease", () => {
@@ -21,7 +72,6 @@ describe("the logged keys of a lease", () => {
     const aBatch = (keys, sequence) => ({
       bulkBatch: etcd.PackedBatch.from({ client: 1n, sequence, puts: putsOf(keys, 7n) }),
     });
-    const leased = (key, lease = 7n) => aPut(`${key}=v`, { lease });
     for (const id of [7, 8]) cluster.tell(aGrant(id));
     const batches = BigInt(historyLimits.deletedKeysMax / 4000);
     for (let batch = 1n; batch <= batches; batch++) {
@@ -46,7 +96,6 @@ describe("the logged keys of a lease", () => {
 
   it("are counted exactly, whatever was counted before", () => {
     const prefixes = ["/a/", "/b/", "/c/", "/d/"];
-    const keysMax = 60;
     const run = fc
       .tuple(fc.constantFrom(...prefixes), fc.nat(30), fc.integer({ min: 1, max: 40 }))
       .map(([prefix, from, length]) => Array.from({ length }, (_, at) => prefix + (from + at)));
@@ -56,38 +105,10 @@ describe("the logged keys of a lease", () => {
       lease: fc.constantFrom(0n, 1n, 1n, 1n, 2n),
     });
     const property = fc.property(fc.array(step, { minLength: 30, maxLength: 50 }), (steps) => {
-      const cluster = new Logged();
-      const { leases, history } = cluster.machine;
-      const limit = new LeasedKeys({ leases, logs: history.logs, keysMax });
-      const [model, logged] = [new Map(), new Set()];
-      const isOver = (keys, prefixesLogged, id) =>
-        [...keys].filter(([key, one]) => one === id && prefixesLogged.has(key.slice(0, 3))).length >
-        keysMax;
-      for (const { kind, keys, lease } of steps) {
-        for (const id of [1, 2]) cluster.tell(aGrant(id));
-        const prefix = keys[0].slice(0, 3);
-        if (kind === "put") {
-          const after = new Map([...model, ...keys.map((key) => [key, lease])]);
-          const request = aTxnOf(putsOf(keys, lease));
-          const isRefused = limit.refusalOf(request) !== undefined;
-          assert.equal(isRefused, lease !== 0n && isOver(after, logged, lease));
-          if (isRefused) continue;
-          cluster.tell(request);
-          for (const key of keys) model.set(key, lease);
-        } else if (kind === "delete") {
-          for (const key of keys) cluster.tell(aDelete(key));
-          for (const key of keys) model.delete(key);
-        } else if (kind === "revoke") {
-          cluster.tell({ leaseRevoke: { id: lease } });
-          for (const [key, id] of model) if (id === lease) model.delete(key);
-        } else if (!logged.has(prefix)) {
-          const isRefused = finish(limit.checkRange(rangeOfPrefix(prefix))) !== undefined;
-          const after = new Set([...logged, prefix]);
-          assert.equal(isRefused, isOver(model, after, 1n) || isOver(model, after, 2n));
-          if (isRefused) continue;
-          cluster.tell(enabling(prefix));
-          logged.add(prefix);
-        }
+      const model = new Model();
+      for (const { kind, ...given } of steps) {
+        for (const id of [1, 2]) model.cluster.tell(aGrant(id));
+        model[kind](given);
       }
     });
     fc.assert(property, { numRuns: 25 });

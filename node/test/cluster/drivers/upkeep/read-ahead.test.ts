@@ -16,25 +16,25 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "o
 
 const scattered = aBatch(21, { count: 100, step: keys / 100, value: "new" });
 
-/** Sends batches in one stream. Resolves with each one's revision. */
-async function send(member, requests, signal = { aborted: false }) {
-  const [left, revisions] = [[...requests], []];
+/** Sends a batch in a stream of its own. */
+async function send(member, { bulkBatch, signal = { aborted: false } }) {
+  const [left, receipts] = [[bulkBatch], []];
   const propose = async (request) => {
     const answer = await member.propose(request);
     if (answer.kind === "refused") throw answer.error;
     return answer.value;
   };
   await ingest(
-    { backend: member, propose, header: (revision) => revision, isAnonymous: () => false },
+    { backend: member, propose, header: () => undefined, isAnonymous: () => false },
     {
       requestBytes: 1,
       decodedBytes: 1,
       signal,
-      receive: async () => left.shift()?.bulkBatch,
-      send: async ({ header }) => void revisions.push(header),
+      receive: async () => left.shift(),
+      send: async ({ sequence }) => void receipts.push(sequence),
     },
   );
-  return revisions;
+  assert.deepEqual(receipts, [bulkBatch.sequence]);
 }
 
 /** Three members with empty caches. `reads` has each one's reads within entries. */
@@ -71,14 +71,14 @@ describe("reading ahead of a bulk batch", () => {
   it("leaves no member a page to read while other writes wait", () =>
     inColdCluster(async ({ cluster, member, reads }) => {
       await put(member, ["probe", "1"]);
-      await send(member, [scattered]);
+      await send(member, scattered);
       for (const one of cluster.members.values()) assert.equal(await get(one, keyOf(200)), "new");
       assert.deepEqual(reads, [0, 0, 0]);
     }));
 
   it("does not happen without other clients", () =>
     inColdCluster(async ({ cluster, member, reads }) => {
-      await send(member, [scattered]);
+      await send(member, scattered);
       await cluster.sleep(1000);
       assert.ok(Math.min(...reads) >= 100, `the members read ${reads.join(", ")} pages`);
     }));
@@ -101,7 +101,7 @@ describe("reading ahead of a bulk batch", () => {
       await inColdCluster(async ({ cluster, member }) => {
         await put(member, ["probe", "1"]);
         const signal = { aborted: false };
-        const refusal = assert.rejects(send(member, [scattered], signal), { code: "STOPPED" });
+        const refusal = assert.rejects(send(member, { ...scattered, signal }), { code: "STOPPED" });
         await cluster.sleep(0);
         await end(signal, member);
         await refusal;
@@ -122,7 +122,7 @@ describe("reading ahead of a bulk batch", () => {
       for (const batch of [scattered, aBatch(22, { count: 100, from: 100, step: keys / 100 })]) {
         await put(member, ["probe", "1"]);
         const startMs = cluster.world.nowMs;
-        await send(member, [batch]);
+        await send(member, batch);
         waits.push(Math.round((cluster.world.nowMs - startMs) / readAheadMsMax));
       }
       assert.deepEqual(waits, [1, 0]);
@@ -133,7 +133,7 @@ describe("reading ahead of a bulk batch", () => {
       await put(member, ["probe", "1"]);
       const { cache } = member.machine.storage;
       const { misses } = cache;
-      await send(member, [scattered]);
+      await send(member, scattered);
       const ahead = cache.misses - misses - reads[0];
       assert.ok(ahead > 0 && ahead < 50, `${ahead} pages were read ahead`);
     }, 128 * 1024));
@@ -142,7 +142,7 @@ describe("reading ahead of a bulk batch", () => {
     inColdCluster(async ({ cluster, member }) => {
       await put(member, ["probe", "1"]);
       cluster.tableErrors = { read: new Error("the disk failed once") };
-      const sent = send(member, [scattered]);
+      const sent = send(member, scattered);
       await cluster.sleep(0);
       cluster.tableErrors = {};
       await sent;
