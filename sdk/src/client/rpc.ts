@@ -96,18 +96,17 @@ function unreachable(url: string, cause?: unknown): ClientError {
 }
 
 function remedyFor(cause: unknown): string {
-  if (
-    cause instanceof Error &&
-    cause.cause instanceof Error &&
-    cause.cause.message === "bad port"
-  ) {
-    return "Node.js and browsers block that port, so give the node's rpc.laddr another";
-  }
   // A page cannot tell a refusal by CORS from a node that is down.
-  return "document" in globalThis
-    ? "check that it runs, and that its rpc.cors_allowed_origins allows this page"
-    : "start a local network with `npx pyralog-testnet start`, or name another node with " +
-        "--node URL";
+  if ("document" in globalThis) {
+    return "check that it runs, and that its rpc.cors_allowed_origins allows this page";
+  }
+  const remedy =
+    "start a local network with `npx pyralog-testnet start`, or name another node with --node URL";
+  const isBlocked =
+    cause instanceof Error && cause.cause instanceof Error && cause.cause.message === "bad port";
+  return isBlocked
+    ? `Node.js blocks that port: change rpc.laddr if a node listens there, or else ${remedy}`
+    : remedy;
 }
 
 /** The readable text of CometBFT's errors is in `data`. */

@@ -46,7 +46,7 @@ describe("createRpc", () => {
   it("NODE_UNREACHABLE: names a port that fetch blocks as the cause", async () => {
     await assert.rejects(
       createRpc("http://127.0.0.1:10080").call("status"),
-      refusesWith("NODE_UNREACHABLE", /block that port.*rpc\.laddr/),
+      refusesWith("NODE_UNREACHABLE", /blocks that port.*rpc\.laddr.*--node URL/),
     );
   });
 
