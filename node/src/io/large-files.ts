@@ -1,10 +1,10 @@
 /** Writes and deletes large files without holding up the syncs of a node on the same disk. */
-import { open, readdir, rm, unlink, type FileHandle } from "node:fs/promises";
+import { lstat, open, readdir, rm, unlink, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 /** A larger sync delays all others on the disk, and so each put of a node that runs there. */
-export const unsyncedBytesMax: number = 4 * 1024 * 1024;
+export const unsyncedBytesMax: number = 1024 * 1024;
 
 /** A file system that discards freed blocks can stall the disk for 0.5 ms per MiB. */
 const freeing = { bytes: 2 * 1024 * 1024, pauseMs: 4 };
@@ -45,12 +45,10 @@ export async function freeGradually(file: FileHandle, signal?: AbortSignal): Pro
   }
 }
 
-/** Deletes a directory, if it exists. Nobody may be reading its files. */
-export async function removeGradually(directory: string): Promise<void> {
+/** Deletes a file or a directory, if it exists. Nobody may be reading its files. */
+export async function removeGradually(top: string): Promise<void> {
   try {
-    for (const entry of await readdir(directory, { recursive: true, withFileTypes: true })) {
-      if (!entry.isFile()) continue;
-      const path = join(entry.parentPath, entry.name);
+    for (const path of await filesAt(top)) {
       const file = await open(path, "r+");
       try {
         await unlink(path);
@@ -61,5 +59,13 @@ export async function removeGradually(directory: string): Promise<void> {
   } catch {
     // What is left goes at once, and `rm` reports why it cannot.
   }
-  await rm(directory, { recursive: true, force: true });
+  await rm(top, { recursive: true, force: true });
+}
+
+/** Follows no symbolic link. */
+async function filesAt(path: string): Promise<readonly string[]> {
+  const found = await lstat(path);
+  if (!found.isDirectory()) return found.isFile() ? [path] : [];
+  const entries = await readdir(path, { recursive: true, withFileTypes: true });
+  return entries.filter((one) => one.isFile()).map((one) => join(one.parentPath, one.name));
 }

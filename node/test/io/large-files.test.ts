@@ -54,10 +54,10 @@ describe("large files", () => {
 
   it("are synced while they are written", async () => {
     const path = join(directory, "archive");
-    const chunks = Array.from({ length: 9 }, () => new Uint8Array(mebibyte));
+    const chunks = Array.from({ length: 9 }, () => new Uint8Array(mebibyte / 4));
     await writeLargeFile({ path }, chunks);
-    assert.deepEqual(synced, [4, 8]);
-    assert.equal(statSync(path).size, 9 * mebibyte);
+    assert.deepEqual(synced, [1, 2]);
+    assert.equal(statSync(path).size, 2.25 * mebibyte);
     await assert.rejects(writeLargeFile({ path, flag: "wx" }, chunks), { code: "EEXIST" });
   });
 
@@ -77,6 +77,23 @@ describe("large files", () => {
     assert.equal(statSync(kept).size, 6 * mebibyte);
     assert.equal(existsSync(join(directory, "scratch")), false);
     await removeGradually(join(directory, "scratch"));
+  });
+
+  it("are deleted in steps one by one too, but never through a symbolic link", async () => {
+    mkdirSync(join(directory, "outside"));
+    mkdirSync(join(directory, "scratch"));
+    const kept = make("outside/kept", 6);
+    symlinkSync(kept, join(directory, "file"));
+    for (const name of ["folder", "scratch/folder"]) {
+      symlinkSync(join(directory, "outside"), join(directory, name));
+    }
+    make("archive", 5);
+    for (const name of ["file", "folder", "scratch", "archive"]) {
+      await removeGradually(join(directory, name));
+      assert.equal(existsSync(join(directory, name)), false);
+    }
+    assert.deepEqual(cuts, [3, 1]);
+    assert.equal(statSync(kept).size, 6 * mebibyte);
   });
 
   it("of RocksDB are freed in steps once it has deleted them, but never a copy", async function () {
