@@ -1,10 +1,11 @@
 /** `pyralogd backup list` and `pyralogd backup verify`. Neither changes a home or a backup. */
-import { existsSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { checkFiles, clusterIdOf, filesOf, historyOf, loadCatalog, planRestore } from "#backup";
 import { textFromWindow, type Plan, type Reader, type Timeline } from "#backup";
 import { CommandError, createHome, createNodeKey, createValidatorKey } from "#config";
+import { removeGradually } from "#io";
 import { restoreRecords } from "../cluster/restore.ts";
 import { allShardsName, recordsName } from "./layout.ts";
 import { isStoreUrl, refuseStoreFlags, targetOf, withReader } from "./store-access.ts";
@@ -80,7 +81,7 @@ export async function verifyBackup(options: InspectOptions): Promise<string> {
       return verifyPlan(plan, { ...options, reader, into });
     });
   } finally {
-    rmSync(into, { recursive: true, force: true });
+    await removeGradually(into);
   }
 }
 

@@ -20,6 +20,7 @@ import {
   type HomePaths,
 } from "#config";
 import { membershipFileName } from "#cluster/drivers";
+import { removeGradually } from "#io";
 import { storedBlocks } from "../chain/stored-blocks.ts";
 import {
   numbersFrom,
@@ -83,7 +84,7 @@ export async function restore(options: RestoreHomeOptions): Promise<string> {
     if (options.allShards === true) chooseAllShards(saved.home, file);
     return await install({ own, saved }, { ...options, point });
   } finally {
-    fs.rmSync(saved.home, { recursive: true, force: true });
+    await removeGradually(saved.home);
     if (isNew && !isUsed(home)) fs.rmdirSync(home);
   }
 }

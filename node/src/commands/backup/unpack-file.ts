@@ -1,9 +1,9 @@
-import { createReadStream, rmSync } from "node:fs";
+import { createReadStream } from "node:fs";
 import { open } from "node:fs/promises";
 import { join } from "node:path";
 import { ageMagic, closing, isEncrypted, loadIdentities } from "#backup";
 import { unpackArchive, verifyArchive } from "#backup";
-import { writeLargeFile } from "#io";
+import { removeGradually, writeLargeFile } from "#io";
 import { progress } from "./layout.ts";
 
 /** Verifies and unpacks a file of `pyralogd backup`, encrypted or not. @throws CommandError */
@@ -23,7 +23,7 @@ export async function unpackFile(
   await verifyArchive(isAge ? decrypted : file);
   progress("unpacking it");
   await unpackArchive(isAge ? decrypted : file, into);
-  rmSync(decrypted, { force: true });
+  await removeGradually(decrypted);
 }
 
 /** Empty for an unreadable file, which verification reports. */

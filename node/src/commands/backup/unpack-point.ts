@@ -7,7 +7,8 @@ import type { Plan, Reader, Replayed } from "#backup";
 import { backup } from "#cluster/drivers";
 import { epochMax } from "#cluster/obelisk";
 import { CommandError, loadConfig } from "#config";
-import { openTable, systemClock, systemEntropy, systemTimers, writeLargeFile } from "#io";
+import { openTable, removeGradually, writeLargeFile } from "#io";
+import { systemClock, systemEntropy, systemTimers } from "#io";
 import { refuseExternal } from "../cluster/refuse-external.ts";
 import { numbersFrom, type RestoreOptions } from "../cluster/restore.ts";
 import { recordsName } from "./layout.ts";
@@ -96,7 +97,7 @@ export async function saveRecords(
   { reader, into }: Place,
 ): Promise<Pick<Replayed, "compared" | "revision">> {
   const path = join(into, "replayed.db");
-  const table = await openTable(path);
+  const table = await openTable(path, { freesGradually: true });
   try {
     const ports = { table, clock: systemClock, timers: systemTimers, entropy: systemEntropy };
     const { state, compared, revision } = await replay(plan, { ...reader, ...ports });
@@ -105,6 +106,6 @@ export async function saveRecords(
     return { compared, revision };
   } finally {
     await table.close();
-    rmSync(path, { recursive: true, force: true });
+    await removeGradually(path);
   }
 }

@@ -68,7 +68,7 @@ export async function foundCluster(
   const home = await openDisk(dirname(config.paths.nodeKey));
   const remembered = await loadMembership(home, Number(member.id));
   rmSync(unfinished, { recursive: true, force: true });
-  const table = await openTable(join(unfinished, "data.db"));
+  const table = await openTable(join(unfinished, "data.db"), { freesGradually: true });
   const restored = await restoreState({
     ...parts,
     table,
