@@ -5,24 +5,33 @@ import { dirname, join } from "node:path";
 import { assert } from "@pyralog/chain/base";
 import { PortError, type Disk, type DiskFile } from "#ports";
 import { makeDirectories, syncDirectory } from "./durable-directory.ts";
+import { FreeingQueue } from "./freeing-queue.ts";
 import { errorCodeOf, portErrorFrom } from "./port-error-from.ts";
 
 const asideSuffix = ".new";
 /** Copying this much into the page cache takes less time than a hop to the thread pool and back. */
 const inlineBytesMax = 32 * 1024;
 
-export async function openDisk(root: string): Promise<Disk> {
+export interface DiskOptions {
+  /** On Linux, frees removed files in the background. No other process may be reading them. */
+  readonly freesGradually?: boolean;
+}
+
+export async function openDisk(root: string, options: DiskOptions = {}): Promise<Disk> {
   await guarded(root, () => makeDirectories(root));
-  return new FileDisk(root);
+  const isGradual = options.freesGradually === true && process.platform === "linux";
+  return new FileDisk(root, isGradual ? new FreeingQueue() : undefined);
 }
 
 class FileDisk implements Disk {
   readonly #root: string;
   /** The latest `replace` of each file. They are serialised, since they share a temporary file. */
   readonly #replacing = new Map<string, Promise<void>>();
+  readonly #freeing: FreeingQueue | undefined;
 
-  constructor(root: string) {
+  constructor(root: string, freeing: FreeingQueue | undefined) {
     this.#root = root;
+    this.#freeing = freeing;
   }
 
   list(directory: string): Promise<readonly string[]> {
@@ -47,8 +56,16 @@ class FileDisk implements Disk {
   remove(path: string): Promise<void> {
     const full = this.#resolve(path);
     return guarded(full, async () => {
-      await absentAs(undefined, unlink(full));
-      await syncDirectory(dirname(full));
+      // A file that cannot be held open is freed at once.
+      const held = this.#freeing && (await open(full, "r+").catch(() => undefined));
+      try {
+        await absentAs(undefined, unlink(full));
+        await syncDirectory(dirname(full));
+      } catch (error) {
+        await held?.close();
+        throw error;
+      }
+      if (held !== undefined) this.#freeing?.add(held);
     });
   }
 

@@ -14,7 +14,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { removeGradually, writeLargeFile } from "#io";
+import { openDisk, removeGradually, writeLargeFile } from "#io";
 import { HeldFiles } from "../../src/io/rocksdb/held-files.ts";
 import { WriteBack } from "../../src/io/rocksdb/write-back.ts";
 
@@ -96,16 +96,30 @@ describe("large files", () => {
     assert.equal(statSync(kept).size, 6 * mebibyte);
   });
 
+  it("of a member's log are gone at once and freed in steps, but never a copy", async function () {
+    if (process.platform !== "linux") this.skip();
+    for (const name of ["plain", "copied", "segment"]) make(name, 5);
+    linkSync(join(directory, "copied"), join(directory, "copy"));
+    await (await openDisk(directory)).remove("plain");
+    const disk = await openDisk(directory, { freesGradually: true });
+    for (const name of ["absent", "copied", "segment"]) await disk.remove(name);
+    assert.deepEqual(await disk.list(""), ["copy", "probe"]);
+    while (cuts.length < 2) await sleep(5);
+    assert.deepEqual(cuts, [3, 1]);
+    assert.equal(statSync(join(directory, "copy")).size, 5 * mebibyte);
+  });
+
   it("of RocksDB are freed in steps once it has deleted them, but never a copy", async function () {
     if (process.platform !== "linux") this.skip();
     const [gone, copied, live] = [make("4.blob", 5), make("5.sst", 6), make("6.sst", 8)];
+    const [log, diagnostics] = [make("7.log", 4), make("LOG", 9)];
     linkSync(copied, join(directory, "copy"));
     const held = new HeldFiles(directory);
     await held.refresh();
-    for (const path of [gone, copied]) rmSync(path);
+    for (const path of [gone, copied, log, diagnostics]) rmSync(path);
     await held.freed();
     await held.close();
-    assert.deepEqual(cuts, [3, 1]);
+    assert.deepEqual(cuts, [3, 1, 2]);
     const sizes = [join(directory, "copy"), live].map((path) => statSync(path).size / mebibyte);
     assert.deepEqual(sizes, [6, 8]);
   });

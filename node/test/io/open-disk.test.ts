@@ -21,6 +21,10 @@ describeDisk("files", (work) =>
   inDirectory(async (root) => work(await openDisk(join(root, "deep", "down")))),
 );
 
+describeDisk("files that are freed gradually", (work) =>
+  inDirectory(async (root) => work(await openDisk(root, { freesGradually: true }))),
+);
+
 describe("the disk over files", () => {
   it("refuses a path that leaves its directory", () =>
     inDirectory(async (root) => {

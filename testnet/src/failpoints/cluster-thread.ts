@@ -6,5 +6,5 @@ import { Trap } from "./trap.ts";
 
 const trap = Trap.armedBy(process.env["FAILPOINT"]);
 await runClusterThread({
-  openDisk: async (root) => new FailingClusterDisk(await openDisk(root), trap),
+  openDisk: async (root, options) => new FailingClusterDisk(await openDisk(root, options), trap),
 });
