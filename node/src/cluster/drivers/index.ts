@@ -8,6 +8,7 @@ export type { Follower, FollowerParts } from "./follower.ts";
 export { answerHistory } from "./history/answer-history.ts";
 export { createStamp } from "./history/proposal-stamps.ts";
 export { IdIssuer, type Reservations } from "./id-issuer.ts";
+export { clusterLimits } from "./limits.ts";
 export { isRelated, lineageWire, supersedes } from "./membership/lineage.ts";
 export { loadMembership, membershipFileName, type HomeDisk } from "./membership/membership-file.ts";
 export { openMember, type ClusterMember } from "./member.ts";

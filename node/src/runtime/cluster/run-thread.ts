@@ -29,7 +29,7 @@ import {
   systemEntropy,
   systemTimers,
 } from "#io";
-import type { Disk, Table } from "#ports";
+import type { Log, Table } from "#ports";
 import { startFederation } from "../federation/cluster-federation.ts";
 import { certificateMetrics } from "../metrics/certificate-metrics.ts";
 import { answerRead } from "../storage/answer-read.ts";
@@ -46,20 +46,23 @@ import {
   type ClusterOrder,
 } from "./thread-messages.ts";
 import { watchMembers } from "./watch-members.ts";
+import { writeSizesOf } from "./write-sizes.ts";
 
 export interface ThreadWorld {
   /** Tests replace it to observe writes. */
-  readonly openDisk: (root: string) => Promise<Disk>;
+  readonly openDisk: typeof openDisk;
 }
 
-interface MemberParts extends ThreadWorld {
+interface Storage {
   readonly table: Table;
+  readonly checkpointBytes: number;
+}
+
+interface MemberParts extends ThreadWorld, Storage {
   readonly links: LinkControl;
   readonly agent: MemberAgent | undefined;
 }
 
-/** Ingest holds two such buffers. Smaller ones make RocksDB merge its files more often. */
-const bufferBytes = 32 * 1024 * 1024;
 const metricsEveryMs = 1_000;
 
 const tell = (event: ClusterEvent): void => parentPort?.postMessage(event);
@@ -72,7 +75,6 @@ export async function runThread(world: ThreadWorld = { openDisk }): Promise<void
 
 async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
   assert(parentPort !== null, "it is called in a thread");
-  const { directory } = order;
   const log = createLog(order.log).module("cluster");
   const links = new LinkControl(order.links);
   parentPort.on("message", (call: ClusterCall) => {
@@ -83,11 +85,10 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     else if (call.kind === "anchors") anchors.hear(call);
     else chain.hear(call);
   });
-  const tableOptions = { log, bufferBytes, isVerifiedLazily: true, freesGradually: true };
-  const table = await openTable(`${directory}/data.db`, tableOptions);
+  const storage = await openStorage(order, log);
   const { bootstrap } = order.config;
   const agent = bootstrap.file === "" ? undefined : new MemberAgent(bootstrap);
-  const member = await createMember(order, { ...world, table, links, agent });
+  const member = await createMember(order, { ...world, ...storage, links, agent });
   const clusterName = order.federation.profile.name;
   const shipper = await openShipper(order.backup, { member, log, clusterName });
   await member.start();
@@ -123,10 +124,18 @@ async function run(order: ClusterOrder, world: ThreadWorld): Promise<void> {
     await Promise.all([dataPort.close(), federation.stop()]);
     await shipper?.stop();
     await member.stop();
-    await table.close();
+    await storage.table.close();
     // Ends only this thread, which its message port and libp2p would otherwise keep alive.
     process.exit();
   }
+}
+
+async function openStorage(order: ClusterOrder, log: Log): Promise<Storage> {
+  const self = await peerIdFromSecretKey(order.secretKey);
+  const peers = order.config.members.map(({ peerId }) => peerId);
+  const { bufferBytes, checkpointBytes } = writeSizesOf(self, peers);
+  const options = { log, bufferBytes, isVerifiedLazily: true, freesGradually: true };
+  return { table: await openTable(`${order.directory}/data.db`, options), checkpointBytes };
 }
 
 /** Repeats until the thread ends. */
@@ -155,7 +164,7 @@ function relayMetrics(
 /** The wire and the member depend on each other: the wire asks the member who may connect. */
 async function createMember(
   order: ClusterOrder,
-  { table, links, agent, ...world }: MemberParts,
+  { checkpointBytes, table, links, agent, ...world }: MemberParts,
 ): Promise<ClusterMember> {
   const { config, chainId, directory, secretKey } = order;
   const self = await peerIdFromSecretKey(secretKey);
@@ -178,7 +187,7 @@ async function createMember(
     founders,
     release: releaseName(),
     nodeSecret: secretKey,
-    disk: await world.openDisk(directory),
+    disk: await world.openDisk(directory, { freesGradually: true }),
     home: await openDisk(order.configDirectory),
     table,
     wire,
@@ -191,6 +200,7 @@ async function createMember(
       diskBytes: await diskBytesUnder(directory),
     }),
     cacheBytes: config.cacheBytes,
+    checkpoints: { checkpointBytes },
     freeBytes: () => freeBytesUnder(directory),
     failed,
   });
