@@ -39,8 +39,9 @@ async function write({
     if (call.signal.aborted) throw new ClusterError("STOPPED");
     return await handler.propose({ bulkBatch }, call);
   };
-  const prepare = async (): Promise<Outcome> => {
+  const prepare = async (prepared: () => void): Promise<Outcome> => {
     if (!handler.isAnonymous(call)) await handler.backend.readAhead?.prepare(bulkBatch);
+    prepared();
     return await propose();
   };
   const proposed = handler.backend.pacing?.admit(count, prepare) ?? propose();

@@ -46,7 +46,9 @@ export interface ClusterBackend {
   /** Whether a read has met a damaged table here: a corruption alarm of this member alone. */
   readonly damage?: { readonly isFound: boolean; disarm(): void };
   /** Holds a bulk batch of so many puts back until it would not delay other clients for long. */
-  readonly pacing?: { admit<Value>(puts: number, propose: () => Promise<Value>): Promise<Value> };
+  readonly pacing?: {
+    admit<Value>(puts: number, propose: (prepared: () => void) => Promise<Value>): Promise<Value>;
+  };
   /** Resolves when the members have cached what the batch needs, or have had their time for it. */
   readonly readAhead?: { prepare(batch: etcd.BulkBatch): Promise<void> };
   /** Absent if the cluster cannot be partitioned. */

@@ -21,6 +21,10 @@ export const pacingLimits = Object.freeze({
   stuckTicks: 5,
   /** A batch waits so long for the members to read its index pages: less than `stuckTicks`. */
   readAheadMsMax: 400,
+  /** Beside clients, a batch that takes longer shows a busy disk or CPU, and a rest follows it. */
+  batchMsUsual: 30,
+  /** That rest, as a multiple of the batch's extra time. */
+  restRatio: 2,
   /** Cleaning runs for this long at a time. With clients, it then rests for as long. */
   cleaningMsMax: 3,
   /** The longest rest, which is also each one while the table is congested. */
@@ -55,6 +59,7 @@ export class Pacing {
   #stalledMs = 0;
   #quietTicks: number = pacingLimits.presenceTicks;
   #stuckTicks = 0;
+  #rests = 0;
   #isClosed = false;
 
   constructor(parts: Parts) {
@@ -97,21 +102,42 @@ export class Pacing {
     return value;
   }
 
-  /** Calls `propose` once there is room for a batch of so many puts, in the order of the calls. */
-  async admit<Value>(puts: number, propose: () => Promise<Value>): Promise<Value> {
+  /**
+   * Calls `propose` once there is room for a batch of so many puts, in the order of the calls. Its
+   * time counts from its call of `prepared`, if it makes one.
+   */
+  async admit<Value>(
+    puts: number,
+    propose: (prepared: () => void) => Promise<Value>,
+  ): Promise<Value> {
     const batch = await new Promise<Batch>((resolve) => {
       const waiting: Batch = { puts, admit: () => resolve(waiting) };
       this.#waiting.push(waiting);
       this.admitWaiting();
     });
+    const { clock } = this.#parts;
+    let startMs = clock.monotonicMs();
     try {
-      return await propose();
+      return await propose(() => void (startMs = clock.monotonicMs()));
     } finally {
-      if (this.#inFlight.delete(batch)) this.#putsInFlight -= puts;
+      if (this.#inFlight.delete(batch)) {
+        this.#putsInFlight -= puts;
+        this.#restAfter(clock.monotonicMs() - startMs);
+      }
       this.#stuckTicks = 0;
       this.#batchesMax++;
       this.admitWaiting();
     }
+  }
+
+  #restAfter(batchMs: number): void {
+    const { batchMsUsual, restRatio, restMsMax } = pacingLimits;
+    if (!this.hasClients || batchMs <= batchMsUsual) return;
+    this.#rests++;
+    this.#parts.timers.after(Math.min((batchMs - batchMsUsual) * restRatio, restMsMax), () => {
+      this.#rests--;
+      this.admitWaiting();
+    });
   }
 
   /** Call when a checkpoint has ended. */
@@ -126,7 +152,7 @@ export class Pacing {
   }
 
   #hasRoom({ puts }: Batch): boolean {
-    if (this.#parts.checkpoints.isSavingBehind) return false;
+    if (this.#rests > 0 || this.#parts.checkpoints.isSavingBehind) return false;
     if (this.#inFlight.size >= this.#batchesMax) return false;
     if (this.hasClients && this.#parts.table.isCongested) return false;
     const msMax = this.hasClients ? pacingLimits.bulkMsMax : pacingLimits.bulkAloneMsMax;

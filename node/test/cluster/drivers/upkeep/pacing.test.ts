@@ -17,14 +17,21 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "v
 }
 
 /** Fifty batches of 1,000 puts wait; `ends` has one function for each that was admitted. */
-function aPacing() {
+function aPacing({ wakesAtOnce = true } = {}) {
   const state = { machine: { revision: 1 } };
   const [table, checkpoints] = [{ isCongested: false }, { isSavingBehind: false }];
-  const parts = { nowMs: 0, restsMs: [], state, table, checkpoints };
+  const parts = { nowMs: 0, restsMs: [], wakes: [], state, table, checkpoints };
   const pacing = new Pacing({
     ...parts,
     clock: { monotonicMs: () => parts.nowMs },
-    timers: { pause: async () => {}, after: (ms, done) => (parts.restsMs.push(ms), done()) },
+    timers: {
+      pause: async () => {},
+      after: (ms, done) => {
+        parts.restsMs.push(ms);
+        if (wakesAtOnce) done();
+        else parts.wakes.push(done);
+      },
+    },
   });
   const ends = [];
   const offer = async (finished = 50) => {
@@ -62,6 +69,25 @@ describe("pacing", () => {
     pacing.close();
     await settled();
     assert.equal(ends.length, 48);
+  });
+
+  it("rests after a slow batch, for a bounded time and only beside clients", async () => {
+    const { batchMsUsual, restRatio, restMsMax } = pacingLimits;
+    const { parts, pacing, ends, offer } = aPacing({ wakesAtOnce: false });
+    const take = (ms: number) => pacing.admit(1, async () => void (parts.nowMs += ms));
+    await take(5000);
+    pacing.noteClient();
+    await take(batchMsUsual);
+    assert.deepEqual(parts.restsMs, []);
+    await take(batchMsUsual + 10);
+    parts.wakes.pop()();
+    await take(5000);
+    assert.deepEqual(parts.restsMs, [10 * restRatio, restMsMax]);
+    await offer(0);
+    assert.equal(ends.length, 0);
+    parts.wakes.pop()();
+    await settled();
+    assert.equal(ends.length, 2);
   });
 
   it("does not take the speed of resent batches for that of new ones", async () => {
