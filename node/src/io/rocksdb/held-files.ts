@@ -1,6 +1,6 @@
 /**
- * Keeps RocksDB's data and log files open, so that the space of one that it deletes can be freed gradually.
- * This is what its `SstFileManager` does, which the binding does not expose.
+ * Keeps RocksDB's data and log files open, so that the space of one that it deletes can be freed
+ * gradually. This is what its `SstFileManager` does, which the binding does not expose.
  */
 import { open, readdir, type FileHandle } from "node:fs/promises";
 import { join } from "node:path";
