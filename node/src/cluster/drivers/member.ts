@@ -257,7 +257,8 @@ export class ClusterMember implements ClusterBackend {
   async readBarrier(read: Parameters<ClusterBackend["readBarrier"]>[0] = {}): Promise<void> {
     const { outOfService } = this;
     if (outOfService !== undefined) throw outOfService;
-    this.pacing.noteClient();
+    // A barrier without keys may be the node's own, like that of a bulk batch for another shard.
+    if ((read.range ?? read.txn) !== undefined) this.pacing.noteClient();
     await this.#group.read();
     if (this.machine.across.mayBlockReads) await this.#held.followed(read);
   }

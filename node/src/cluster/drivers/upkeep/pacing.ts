@@ -120,10 +120,8 @@ export class Pacing {
     try {
       return await propose(() => void (startMs = clock.monotonicMs()));
     } finally {
-      if (this.#inFlight.delete(batch)) {
-        this.#putsInFlight -= puts;
-        this.#restAfter(clock.monotonicMs() - startMs);
-      }
+      if (this.#inFlight.delete(batch)) this.#putsInFlight -= puts;
+      this.#restAfter(clock.monotonicMs() - startMs);
       this.#stuckTicks = 0;
       this.#batchesMax++;
       this.admitWaiting();

@@ -81,7 +81,14 @@ describe("pacing", () => {
     assert.deepEqual(parts.restsMs, []);
     await take(batchMsUsual + 10);
     parts.wakes.pop()();
-    await take(5000);
+    await pacing.admit(1, async (prepared) => {
+      parts.nowMs += 400;
+      prepared();
+    });
+    await pacing.admit(1, async () => {
+      parts.nowMs += 5000;
+      for (let tick = 0; tick < pacingLimits.stuckTicks; tick++) pacing.tick();
+    });
     assert.deepEqual(parts.restsMs, [10 * restRatio, restMsMax]);
     await offer(0);
     assert.equal(ends.length, 0);
@@ -184,6 +191,19 @@ describe("a cluster with background work", () => {
       await ingesting;
       assert.ok(passedMax <= 5, `a put waited for ${passedMax} batches`);
       assert.deepEqual(cluster.failures, []);
+    });
+  });
+
+  it("takes a read of keys for a client, but not a barrier of the node's own", async () => {
+    const cluster = new ACluster({ size: 1 });
+    await cluster.world.finish(async () => {
+      await cluster.start("m0");
+      await cluster.sleep(5000);
+      const member = cluster.member("m0");
+      await member.readBarrier();
+      assert.equal(member.pacing.hasClients, false);
+      await member.readBarrier({ range: etcd.rangeRequestWire.empty() });
+      assert.equal(member.pacing.hasClients, true);
     });
   });
 
