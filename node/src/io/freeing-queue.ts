@@ -5,6 +5,7 @@
 import type { FileHandle } from "node:fs/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "#ports";
+import { freeBytesUnder } from "./disk-space.ts";
 import { systemClock } from "./system.ts";
 
 export const freeingLimits = Object.freeze({
@@ -15,29 +16,35 @@ export const freeingLimits = Object.freeze({
   pauseRatio: 6,
   /** A file that was deleted this long ago gets the shortest pauses, so no backlog builds up. */
   patienceMs: 20_000,
+  /** So does every file on a disk with less free space, where a backlog could raise an alarm. */
+  freeBytesMin: 8 * 1024 ** 3,
 });
 
-interface Time {
+interface System {
   readonly clock: Pick<Clock, "monotonicMs">;
   readonly pause: (ms: number) => Promise<void>;
+  readonly freeBytesUnder: (path: string) => Promise<number>;
 }
 
-const systemTime: Time = { clock: systemClock, pause: sleep };
+const realSystem: System = { clock: systemClock, pause: sleep, freeBytesUnder };
 
 const ignored = (): undefined => undefined;
 
 export class FreeingQueue {
-  readonly #time: Time;
+  readonly #directory: string;
+  readonly #system: System;
   #freed: Promise<void> = Promise.resolve();
   #isHurried = false;
 
-  constructor(time: Time = systemTime) {
-    this.#time = time;
+  /** `directory` is on the files' disk. */
+  constructor(directory: string, system: System = realSystem) {
+    this.#directory = directory;
+    this.#system = system;
   }
 
   /** Takes over a file whose deletion is durable. One that still has a name is only closed. */
   add(file: FileHandle): void {
-    const patientUntilMs = this.#time.clock.monotonicMs() + freeingLimits.patienceMs;
+    const patientUntilMs = this.#system.clock.monotonicMs() + freeingLimits.patienceMs;
     this.#freed = this.#freed
       .then(() => this.#shrink(file, patientUntilMs))
       // No failure matters, since closing the file frees the rest at once.
@@ -57,15 +64,16 @@ export class FreeingQueue {
   }
 
   async #shrink(file: FileHandle, patientUntilMs: number): Promise<void> {
-    const { stepBytes, pauseMsMin, pauseMsMax, pauseRatio } = freeingLimits;
-    const { clock, pause } = this.#time;
+    const { stepBytes, pauseMsMin, pauseMsMax, pauseRatio, freeBytesMin } = freeingLimits;
+    const { clock, pause } = this.#system;
     const { size, nlink } = await file.stat();
-    if (nlink > 0) return;
+    if (nlink > 0 || size <= stepBytes) return;
+    const hasRoom = (await this.#system.freeBytesUnder(this.#directory)) >= freeBytesMin;
     for (let left = size - stepBytes; left > 0 && !this.#isHurried; left -= stepBytes) {
       const startMs = clock.monotonicMs();
       await file.truncate(left);
       const endMs = clock.monotonicMs();
-      const pauseMs = endMs < patientUntilMs ? (endMs - startMs) * pauseRatio : 0;
+      const pauseMs = hasRoom && endMs < patientUntilMs ? (endMs - startMs) * pauseRatio : 0;
       await pause(Math.min(Math.max(pauseMs, pauseMsMin), pauseMsMax));
     }
   }

@@ -27,4 +27,4 @@ export { memberWireLimits, wireLimitsDefault, type WireLimits } from "./wire-lim
 export { dialScopeOf } from "./federation/dial-scope.ts";
 export { peerNetworkLimits } from "./federation/limits.ts";
 export { openPeerNetwork } from "./federation/open-peer-network.ts";
-export { removeGradually, writeLargeFile } from "./large-files.ts";
+export { copyDirectory, removeGradually, writeLargeFile } from "./large-files.ts";

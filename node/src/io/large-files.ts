@@ -1,6 +1,7 @@
-/** Writes and deletes large files without holding up the syncs of a node on the same disk. */
-import { lstat, open, readdir, rm, unlink } from "node:fs/promises";
-import { join } from "node:path";
+/** Writes, copies and deletes large files without holding up a node's syncs on the same disk. */
+import { createReadStream } from "node:fs";
+import { cp, lstat, open, readdir, rm, stat, unlink } from "node:fs/promises";
+import { dirname, join } from "node:path";
 import { FreeingQueue } from "./freeing-queue.ts";
 
 /** A larger sync delays all others on the disk, and so each put of a node that runs there. */
@@ -27,9 +28,26 @@ export async function writeLargeFile(
   }
 }
 
+/** Follows symbolic links. */
+export async function copyDirectory(from: string, to: string): Promise<void> {
+  await cp(from, to, { recursive: true, dereference: true, filter: copyIfFile });
+}
+
+/** `cp` never ends if a file shrinks meanwhile, as a freed one does. Returns true for the rest. */
+async function copyIfFile(source: string, path: string): Promise<boolean> {
+  if (!(await stat(source)).isFile()) return true;
+  await writeLargeFile({ path }, chunksOf(source));
+  return false;
+}
+
+/** @yields the file's bytes; it is not opened before the first is asked for */
+async function* chunksOf(path: string): AsyncGenerator<Uint8Array> {
+  yield* createReadStream(path, { highWaterMark: unsyncedBytesMax });
+}
+
 /** Deletes a file or a directory, if it exists. Nobody may be reading its files. */
 export async function removeGradually(top: string): Promise<void> {
-  const queue = new FreeingQueue();
+  const queue = new FreeingQueue(dirname(top));
   try {
     for (const path of await filesAt(top)) {
       const file = await open(path, "r+");

@@ -20,7 +20,7 @@ export interface DiskOptions {
 export async function openDisk(root: string, options: DiskOptions = {}): Promise<Disk> {
   await guarded(root, () => makeDirectories(root));
   const isGradual = options.freesGradually === true && process.platform === "linux";
-  return new FileDisk(root, isGradual ? new FreeingQueue() : undefined);
+  return new FileDisk(root, isGradual ? new FreeingQueue(root) : undefined);
 }
 
 class FileDisk implements Disk {

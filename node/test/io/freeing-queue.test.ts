@@ -5,9 +5,10 @@ import { FreeingQueue, freeingLimits } from "../../src/io/freeing-queue.ts";
 const { stepBytes, pauseMsMin, pauseMsMax, pauseRatio, patienceMs } = freeingLimits;
 
 /** A queue on a simulated clock. Each step of a file takes the next of its `stepsMs`. */
-function aQueue() {
+function aQueue(freeBytes = freeingLimits.freeBytesMin) {
   const seen = { nowMs: 0, pausesMs: [], events: [] };
-  const queue = new FreeingQueue({
+  const queue = new FreeingQueue("data", {
+    freeBytesUnder: async () => freeBytes,
     clock: { monotonicMs: () => seen.nowMs },
     pause: async (ms) => void seen.pausesMs.push(ms),
   });
@@ -46,6 +47,13 @@ describe("the freeing queue", () => {
     add("c", [10]);
     await queue.freed();
     assert.deepEqual(seen.pausesMs, [pauseMsMin, pauseMsMin, 10 * pauseRatio]);
+  });
+
+  it("makes the shortest pauses on a disk that is nearly full", async () => {
+    const { queue, seen, add } = aQueue(freeingLimits.freeBytesMin - 1);
+    add("a", [10, 1000]);
+    await queue.freed();
+    assert.deepEqual(seen.pausesMs, [pauseMsMin, pauseMsMin]);
   });
 
   it("only closes a file that has a name, that fails, or that is left at the end", async () => {

@@ -8,13 +8,14 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  truncateSync,
 } from "node:fs";
 import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, describe, it } from "mocha";
-import { openDisk, removeGradually, writeLargeFile } from "#io";
+import { copyDirectory, openDisk, removeGradually, writeLargeFile } from "#io";
 import { HeldFiles } from "../../src/io/rocksdb/held-files.ts";
 import { WriteBack } from "../../src/io/rocksdb/write-back.ts";
 
@@ -22,6 +23,9 @@ const mebibyte = 2 ** 20;
 
 describe("large files", () => {
   let [directory, handles, datasync, truncate] = ["", undefined, undefined, undefined];
+  let sync;
+  /** The number of cuts before each full sync, which only directories get while files are freed. */
+  let cutsAtSync: number[] = [];
   /** Each size that a file was cut to, in MiB. */
   let cuts: number[] = [];
   /** The size of the file at each sync, in MiB. */
@@ -33,8 +37,12 @@ describe("large files", () => {
     const probe = await open(join(directory, "probe"), "w");
     await probe.close();
     [handles, synced, failure] = [Object.getPrototypeOf(probe), [], undefined];
-    ({ datasync, truncate } = handles);
-    cuts = [];
+    ({ datasync, sync, truncate } = handles);
+    [cuts, cutsAtSync] = [[], []];
+    handles.sync = async function () {
+      await sync.call(this);
+      cutsAtSync.push(cuts.length);
+    };
     handles.truncate = function (size) {
       cuts.push(size / mebibyte);
       return truncate.call(this, size);
@@ -48,7 +56,7 @@ describe("large files", () => {
   });
 
   afterEach(() => {
-    Object.assign(handles, { datasync, truncate });
+    Object.assign(handles, { datasync, sync, truncate });
     rmSync(directory, { recursive: true });
   });
 
@@ -65,6 +73,17 @@ describe("large files", () => {
     appendFileSync(join(directory, name), new Uint8Array(size * mebibyte));
     return join(directory, name);
   };
+
+  it("are copied through symbolic links, and up to their end if they shrink", async () => {
+    for (const name of ["from", "other/inner"])
+      mkdirSync(join(directory, name), { recursive: true });
+    symlinkSync(join(directory, "other"), join(directory, "from/linked"));
+    const shrinking = make("other/inner/segment", 16);
+    handles.datasync = async () => truncateSync(shrinking, 5 * mebibyte);
+    await copyDirectory(join(directory, "from"), join(directory, "to"));
+    rmSync(join(directory, "other"), { recursive: true });
+    assert.equal(statSync(join(directory, "to/linked/inner/segment")).size, 5 * mebibyte);
+  });
 
   it("are deleted in steps, except what is linked from elsewhere", async () => {
     mkdirSync(join(directory, "scratch/inner"), { recursive: true });
@@ -105,7 +124,13 @@ describe("large files", () => {
     for (const name of ["absent", "copied", "segment"]) await disk.remove(name);
     assert.deepEqual(await disk.list(""), ["copy", "probe"]);
     while (cuts.length < 2) await sleep(5);
-    assert.deepEqual(cuts, [3, 1]);
+    assert.deepEqual(
+      [cutsAtSync, cuts],
+      [
+        [0, 0, 0, 0],
+        [3, 1],
+      ],
+    );
     assert.equal(statSync(join(directory, "copy")).size, 5 * mebibyte);
   });
 
@@ -119,7 +144,7 @@ describe("large files", () => {
     for (const path of [gone, copied, log, diagnostics]) rmSync(path);
     await held.freed();
     await held.close();
-    assert.deepEqual(cuts, [3, 1, 2]);
+    assert.deepEqual([cutsAtSync, cuts], [[0], [3, 1, 2]]);
     const sizes = [join(directory, "copy"), live].map((path) => statSync(path).size / mebibyte);
     assert.deepEqual(sizes, [6, 8]);
   });

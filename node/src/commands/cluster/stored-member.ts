@@ -1,11 +1,11 @@
 /** Reads a stopped node's cluster data by replaying its Raft log on a copy, without a network. */
-import { cp, rm } from "node:fs/promises";
+import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { fencePath, openMember, type ClusterMember } from "#cluster/drivers";
 import { memberIdOf } from "#cluster/machine";
 import { CommandError, homePaths } from "#config";
-import { openDisk, openTable, systemClock, systemEntropy, systemTimers } from "#io";
+import { copyDirectory, openDisk, openTable, systemClock, systemEntropy, systemTimers } from "#io";
 import { showNodeId } from "../show-node-id.ts";
 
 const stalledMsMax = 30_000;
@@ -18,7 +18,7 @@ export async function withStoredMember<Value>(
   work: (member: ClusterMember) => Promise<Value>,
 ): Promise<Value> {
   // A copied symbolic link, as to a second disk, would lead back to the member's own files.
-  await cp(join(homePaths(home).data, "cluster"), scratch, { recursive: true, dereference: true });
+  await copyDirectory(join(homePaths(home).data, "cluster"), scratch);
   // Remove the fence from the copy, so that a fenced member can be backed up too.
   await rm(join(scratch, fencePath), { force: true });
   const self = showNodeId(home);

@@ -20,13 +20,14 @@ const ignored = (): undefined => undefined;
 export class HeldFiles {
   readonly #path: string;
   readonly #held = new Map<string, FileHandle>();
-  readonly #queue = new FreeingQueue();
+  readonly #queue: FreeingQueue;
   #isClosed = false;
   #refreshed: Promise<void> = Promise.resolve();
   #timer: NodeJS.Timeout | undefined;
 
   constructor(path: string) {
     this.#path = path;
+    this.#queue = new FreeingQueue(path);
   }
 
   /** Holds the new files, and begins to free the deleted ones. */
