@@ -144,6 +144,7 @@ export class StateExchange {
       if (isKept && (before.isTold || before.from !== from)) throw new ClusterError("UNHEALTHY");
       const staged = await table.stage();
       this.#incoming = { from, staged, index: 0, isTold: false, keptMs: 0 };
+      log.write("info", "receiving a state transfer", { from });
     }
     const incoming = this.#incoming;
     if (incoming?.from !== from) throw new ClusterError("UNHEALTHY");

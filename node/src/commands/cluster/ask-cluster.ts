@@ -109,7 +109,7 @@ function explained(
 function remedyFor(message: string): string {
   if (message.includes("in sync with leader")) {
     return (
-      "; start it, and try again in a moment. " +
+      "; start it unless it runs, and try again when it has received the data. " +
       "If its log reports another history, stop it and run `pyralogd cluster reset` there"
     );
   }
