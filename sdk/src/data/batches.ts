@@ -32,6 +32,12 @@ export async function* roundsOf(
   if (round.length > 0) yield round;
 }
 
+/** Whether over a quarter of the keys sort before the previous one. In a random order, half do. */
+export function isScattered(records: readonly FileRecord[]): boolean {
+  const descents = records.filter(({ key }, at) => key < (records[at - 1]?.key ?? "")).length;
+  return descents > records.length / 4;
+}
+
 /** Each batch lies in one partition of one shard. Of records with one key, only the last stays. */
 export function batchesOf(
   records: readonly FileRecord[],

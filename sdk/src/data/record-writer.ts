@@ -1,7 +1,7 @@
 /** Writes the records of an import: over the bulk stream, or as transactions to a plain etcd. */
 import { concatBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { batchesOf, encodePuts } from "./batches.ts";
+import { batchesOf, encodePuts, isScattered } from "./batches.ts";
 import { bulkMethods } from "./bulk-methods.ts";
 import { dataMethods } from "./data-methods.ts";
 import type { FileRecord } from "./file-record.ts";
@@ -25,6 +25,8 @@ interface Stream {
 
 const ingest = { ...bulkMethods.ingest, request: etcd.packedBatchWire };
 const bulkPutsMax = 4096;
+/** Each scattered key may need its own index page, and other writes wait for the whole batch. */
+const scatteredPutsMax = 512;
 /** etcd's default `--max-txn-ops`. */
 const txnPutsMax = 128;
 /** The maximum number of partitions, and so of splits that can interrupt a round. */
@@ -69,7 +71,8 @@ export class RecordWriter {
 
   /** Prepares a round for `write`. It may be called while the previous round is being written. */
   cut(round: readonly FileRecord[]): readonly Batch[] {
-    const putsMax = this.#stream === undefined ? txnPutsMax : bulkPutsMax;
+    const streamPutsMax = isScattered(round) ? scatteredPutsMax : bulkPutsMax;
+    const putsMax = this.#stream === undefined ? txnPutsMax : streamPutsMax;
     const batches = batchesOf(round, { borders: [], ...this.#stream, putsMax });
     return batches.map((records) => ({ records, puts: encodePuts(records) }));
   }

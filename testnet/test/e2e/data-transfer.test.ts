@@ -27,6 +27,7 @@ class ChangingCluster extends LoneCluster {
   onBarrier: () => Promise<unknown> = () => Promise.resolve();
   readonly #border = bytesFromText("m");
   #batches = 0;
+  #written = 0;
 
   readonly partitions: PartitionControl = {
     list: () =>
@@ -42,12 +43,13 @@ class ChangingCluster extends LoneCluster {
     const keys = bulkBatch?.puts.map(({ key }) => key) ?? [];
     const isLower = (key: Uint8Array): boolean => compareBytes(key, this.#border) < 0;
     const isEndless = deleteRange?.rangeEnd[0] === 0 && isLower(deleteRange.key);
-    const batch = bulkBatch === undefined ? 0 : ++this.#batches;
+    if (bulkBatch !== undefined) this.#batches++;
     if (new Set(keys.map(isLower)).size > 1 || isEndless) {
       return refused(new ClusterError("PARTITIONS_SEVERAL"));
     }
     const outcome = await super.propose(request);
-    return batch === 4 ? refused(new ClusterError("NO_LEADER")) : outcome;
+    const isLost = bulkBatch !== undefined && ++this.#written === 2;
+    return isLost ? refused(new ClusterError("NO_LEADER")) : outcome;
   }
 
   override async readBarrier(): Promise<void> {
@@ -103,7 +105,13 @@ describe("pyralog data import, export and del", () => {
     deleteRecords(context, { ...place, key, isPrefix });
 
   it("imports each batch once through a split and a lost answer", async () => {
-    assert.deepEqual(await importing(lines), { records: 5000, revision: "3" });
+    assert.deepEqual(await importing(lines.toSorted()), { records: 5000, revision: "3" });
+    assert.deepEqual(await exported(), lines.toSorted());
+  });
+
+  it("does the same in batches of 512 where the keys are scattered", async () => {
+    const reversed = lines.toReversed();
+    assert.deepEqual(await importing(reversed), { records: 5000, revision: "11" });
     assert.deepEqual(await exported(), lines.toSorted());
   });
 
