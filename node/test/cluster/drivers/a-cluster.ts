@@ -21,6 +21,7 @@ export class ACluster {
   readonly members = new Map<string, ClusterMember>();
   readonly machines = new SimMachines();
   readonly failures: unknown[] = [];
+  readonly logged: { node: string; level: string; message: string }[] = [];
   commitsTail = false;
   cacheBytes: number | undefined;
   /** Applies to the members that start afterwards. */
@@ -37,7 +38,7 @@ export class ACluster {
 
   constructor({ seed = 1, size, space = {} }: Given) {
     this.#space = space;
-    this.world = new SimWorld({ seed });
+    this.world = new SimWorld({ seed, log: (line) => this.logged.push(line) });
     this.names = Array.from({ length: size }, (_, index) => `m${index}`);
   }
 

@@ -52,6 +52,8 @@ interface Parts extends Remembered, Founding {
 }
 
 const greetingTicks = 5;
+/** A member that was added again has normally been greeted by then, and has no loss to report. */
+const lossReportTicks = 30;
 const keyHashBytes = 4;
 const greetingBytesMax = 1024;
 
@@ -70,6 +72,7 @@ export class Standing {
   #membership: Membership | undefined;
   #fence: Fence | undefined;
   #isKnownAsStarted = false;
+  #hasReportedLoss = false;
   #keyHash = 0;
   #ticks = 0;
 
@@ -168,9 +171,8 @@ export class Standing {
     const { fence, log } = this.#parts;
     const found = fence ?? (this.#hasLostPart ? incompleteFence : undefined);
     if (found !== undefined) return this.#raise(found);
-    const { refusal } = this;
-    if (refusal?.code === "MEMBER_DATA_LOST") log.write("error", refusal.message);
-    if (refusal === undefined && this.#isOldCopy) {
+    if (!this.peers.some(({ node }) => node !== this.#parts.wire.self)) this.#reportLoss();
+    if (this.refusal === undefined && this.#isOldCopy) {
       const remedy = "stop this node; `pyralogd backup` and `restore --replace` raise them";
       log.write("warn", "data/cluster is an old copy, so revisions will repeat", { remedy });
       this.#membership = undefined;
@@ -211,6 +213,7 @@ export class Standing {
   }
 
   tick(): void {
+    if (this.#ticks === lossReportTicks) this.#reportLoss();
     if (this.#ticks++ % greetingTicks !== 0) return;
     this.#remember({}).catch(this.#parts.failed);
     this.#parts.wire.dial?.(this.peers);
@@ -323,11 +326,18 @@ export class Standing {
 
   /** Handles a greeting which shows that this member ran before and has lost its data. */
   #hearOfLoss(clusterId: bigint): void {
-    const { state, log, wire, failed } = this.#parts;
+    const { state, failed } = this.#parts;
     if (clusterId === state.clusterId) this.#raise(incompleteFence).catch(failed);
     if (!this.#isEmpty || this.#isKnownAsStarted) return;
     this.#isKnownAsStarted = true;
-    if (this.#membership === undefined) log.write("error", lostError(wire.self, 0).message);
+    this.#reportLoss();
+  }
+
+  #reportLoss(): void {
+    const { refusal } = this;
+    if (refusal?.code !== "MEMBER_DATA_LOST" || this.isFenced || this.#hasReportedLoss) return;
+    this.#hasReportedLoss = true;
+    this.#parts.log.write("error", refusal.message);
   }
 
   /** Older releases send no stamps or greetings, so another member must confirm admission. */

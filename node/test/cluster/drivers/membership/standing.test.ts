@@ -9,6 +9,9 @@ import { ACluster, addressOf, get, put } from "../a-cluster.ts";
 const idOf = (name: string) => BigInt(memberIdOf(name));
 const codeAt = (cluster: ACluster, name: string) => cluster.member(name).outOfService?.code;
 
+const linesOf = ({ logged }: ACluster, pattern: RegExp) =>
+  logged.filter(({ node, level, message }) => pattern.test(`${node} ${level} ${message}`)).length;
+
 const recorded = (cluster: ACluster) =>
   cluster
     .member("m0")
@@ -104,6 +107,35 @@ describe("a member that has lost its data", () => {
         await cluster.sleep(3_000);
         assert.equal(await get(cluster.member("m1"), "colour"), "red");
       }
+    }));
+
+  it("logs the loss once, with or without peers to tell it", async () => {
+    for (const [size, stopped] of [
+      [1, []],
+      [3, []],
+      [3, ["m1", "m2"]],
+    ]) {
+      await withCluster(size, async (cluster) => {
+        for (const name of stopped) cluster.world.crash(name, "kill");
+        await cluster.restart("m0", { wipes: true });
+        await cluster.sleep(10_000);
+        assert.equal(linesOf(cluster, /^m0 error .*lost its data/), 1);
+      });
+    }
+  });
+
+  it("logs a state transfer and no loss if it starts after it was added again", () =>
+    withCluster(3, async (cluster) => {
+      cluster.world.crash("m1", "kill");
+      await cluster.sleep(5_000);
+      const other = cluster.member("m0");
+      await other.changeMembers({ kind: "remove", id: idOf("m1") });
+      await other.changeMembers({ kind: "add", peerUrls: [addressOf("m1")], isLearner: true });
+      await cluster.restart("m1", { wipes: true });
+      await cluster.sleep(10_000);
+      assert.equal(await get(cluster.member("m1"), "colour"), "red");
+      assert.equal(linesOf(cluster, /^m1 error/), 0);
+      assert.equal(linesOf(cluster, /^m1 info receiving a state transfer/), 1);
     }));
 
   it("learns of the loss from the others where its config directory is new too", () =>
