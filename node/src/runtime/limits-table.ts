@@ -29,7 +29,7 @@ import { grantLimits } from "@pyralog/governance/grants";
 import { totalsLimits } from "@pyralog/circuits/totals-wires";
 import { rotationLimits } from "@pyralog/governance/staking";
 import { backupLimits } from "#backup";
-import { pacingLimits, quotaLimits } from "#cluster/drivers";
+import { pacingLimits, quotaLimits, slowSyncLimits } from "#cluster/drivers";
 import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { sequencerLimits } from "#validator/sequencer";
@@ -98,6 +98,7 @@ const defaults = {
   "node/cluster/mvcc": requestLimits,
   "node/cluster, quota": quotaLimits,
   "node/cluster, pacing": pacingLimits,
+  "node/cluster, slow syncs": slowSyncLimits,
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
   "node/cluster/shards/moves": moveLimits,

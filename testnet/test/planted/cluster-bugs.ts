@@ -43,7 +43,7 @@ export const clusterBugs: readonly PlantedBug[] = [
     edits: [
       {
         file: "node/src/cluster/drivers/group.ts",
-        find: "    if (synced !== undefined) await synced;\n",
+        find: "      await synced;\n",
         replace: "",
       },
     ],

@@ -50,6 +50,8 @@ export interface GroupParts {
   readonly apply: (entries: readonly Entry[]) => Promise<boolean> | undefined;
   readonly appliedIndex: () => number;
   readonly applied: () => void;
+  /** Called with the time that a sync of the log took. */
+  readonly synced: (ms: number) => void;
   readonly failed: (error: unknown) => void;
 }
 
@@ -313,7 +315,7 @@ export class Group {
   }
 
   async #do(ready: Ready): Promise<void> {
-    const { send, install, apply } = this.#parts;
+    const { send, install, apply, clock } = this.#parts;
     const leads = this.summary.lead === this.#parts.memberId;
     const isEarly = ({ type }: Message): boolean => leads && early.has(type);
     const messages = this.#notices.filter(ready);
@@ -323,7 +325,11 @@ export class Group {
     // Committed entries were synced earlier, so they need not wait for the new ones.
     this.#busyTicks = 0;
     const waited = apply(ready.committedEntries);
-    if (synced !== undefined) await synced;
+    if (synced !== undefined) {
+      const startMs = clock.monotonicMs();
+      await synced;
+      this.#parts.synced(clock.monotonicMs() - startMs);
+    }
     send(messages.filter((message) => !isEarly(message)));
     if (waited !== undefined && (await waited)) return this.#reopen();
     for (const state of ready.readStates) this.#reads.answered(state);

@@ -25,3 +25,4 @@ export {
 export type { SpaceLimits } from "./upkeep/space-watch.ts";
 export { quotaLimits, quotaOf } from "./upkeep/space-watch.ts";
 export { pacingLimits } from "./upkeep/pacing.ts";
+export { slowSyncLimits } from "./upkeep/slow-syncs.ts";

@@ -40,6 +40,7 @@ import type { Answer } from "./proposals.ts";
 import { PeerRequests, type Asked } from "./peer-requests.ts";
 import { DamageWatch } from "./upkeep/damage-watch.ts";
 import { Pacing } from "./upkeep/pacing.ts";
+import { SlowSyncs } from "./upkeep/slow-syncs.ts";
 import { ReadAhead } from "./upkeep/read-ahead.ts";
 import { Reclaimer } from "./upkeep/reclaimer.ts";
 import { SavedState } from "./saved-state.ts";
@@ -113,13 +114,15 @@ export class ClusterMember implements ClusterBackend {
     const ended = (): void => this.pacing.admitWaiting();
     const checkpoints = new Checkpoints({ state, raftLog, groupOf, limits, ended });
     this.#checkpoints = checkpoints;
-    this.pacing = new Pacing({ ...options, state, table, checkpoints });
+    const syncs = new SlowSyncs(clock);
+    const synced = (ms: number): void => syncs.note(ms);
+    this.pacing = new Pacing({ ...options, state, table, checkpoints, syncs });
     const applied = (): void => {
       this.#checkpoints.consider(options.failed);
       this.levels.consider();
     };
     const stamp = createStamp({ ...options, state });
-    const parts = { ...options, memberId, raftLog, state, applied, groupOf, ask, stamp };
+    const parts = { ...options, memberId, raftLog, state, applied, synced, groupOf, ask, stamp };
     const upkeep = { ...parts, table, checkpoints, pacing: this.pacing };
     const first = new Group({
       ...parts,

@@ -8,6 +8,7 @@ import type { GroupTable } from "#cluster/stores";
 import type { Clock, Timers } from "#ports";
 import type { Checkpoints } from "../checkpoints.ts";
 import type { SavedState } from "../saved-state.ts";
+import type { SlowSyncs } from "./slow-syncs.ts";
 
 export const pacingLimits = Object.freeze({
   /** The estimated time to apply the batches in flight: with other clients, and without. */
@@ -21,11 +22,7 @@ export const pacingLimits = Object.freeze({
   stuckTicks: 5,
   /** A batch waits so long for the members to read its index pages: less than `stuckTicks`. */
   readAheadMsMax: 400,
-  /** Beside clients, a batch that takes longer shows a busy disk or CPU, and a rest follows it. */
-  batchMsUsual: 30,
-  /** That rest, as a multiple of the batch's extra time. */
-  restRatio: 2,
-  /** Cleaning runs for this long at a time. With clients, it then rests for as long. */
+  /** Cleaning runs for this long at a time. With clients, it then rests at least as long. */
   cleaningMsMax: 3,
   /** The longest rest, which is also each one while the table is congested. */
   restMsMax: 1000,
@@ -37,6 +34,7 @@ interface Parts {
   readonly state: Pick<SavedState, "applying" | "machine">;
   readonly table: Pick<GroupTable, "isCongested">;
   readonly checkpoints: Pick<Checkpoints, "isSavingBehind">;
+  readonly syncs: Pick<SlowSyncs, "slowdown">;
 }
 
 interface Batch {
@@ -129,10 +127,10 @@ export class Pacing {
   }
 
   #restAfter(batchMs: number): void {
-    const { batchMsUsual, restRatio, restMsMax } = pacingLimits;
-    if (!this.hasClients || batchMs <= batchMsUsual) return;
+    const restMs = batchMs * (this.#parts.syncs.slowdown - 1);
+    if (!this.hasClients || restMs < 1) return;
     this.#rests++;
-    this.#parts.timers.after(Math.min((batchMs - batchMsUsual) * restRatio, restMsMax), () => {
+    this.#parts.timers.after(Math.min(restMs, pacingLimits.restMsMax), () => {
       this.#rests--;
       this.admitWaiting();
     });
@@ -159,10 +157,11 @@ export class Pacing {
 
   /** Call between turns of background work, with the time that the last one took. */
   rest(workedMs: number): Promise<void> {
-    const { timers, table } = this.#parts;
+    const { timers, table, syncs } = this.#parts;
     if (!this.hasClients || workedMs < 1) return timers.pause();
     const { restMsMax } = pacingLimits;
-    const restMs = table.isCongested ? restMsMax : Math.min(workedMs, restMsMax);
+    const turnMs = 2 * workedMs * syncs.slowdown;
+    const restMs = table.isCongested ? restMsMax : Math.min(turnMs - workedMs, restMsMax);
     return new Promise((resolve) => timers.after(restMs, resolve));
   }
 

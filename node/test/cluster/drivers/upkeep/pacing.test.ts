@@ -20,7 +20,8 @@ function aBatch(sequence: number, { count = 1000, from = 0, step = 1, value = "v
 function aPacing({ wakesAtOnce = true } = {}) {
   const state = { machine: { revision: 1 } };
   const [table, checkpoints] = [{ isCongested: false }, { isSavingBehind: false }];
-  const parts = { nowMs: 0, restsMs: [], wakes: [], state, table, checkpoints };
+  const syncs = { slowdown: 1 };
+  const parts = { nowMs: 0, restsMs: [], wakes: [], state, table, checkpoints, syncs };
   const pacing = new Pacing({
     ...parts,
     clock: { monotonicMs: () => parts.nowMs },
@@ -71,15 +72,17 @@ describe("pacing", () => {
     assert.equal(ends.length, 48);
   });
 
-  it("rests after a slow batch, for a bounded time and only beside clients", async () => {
-    const { batchMsUsual, restRatio, restMsMax } = pacingLimits;
+  it("rests after a batch while syncs are slow, for a bounded time, beside clients", async () => {
     const { parts, pacing, ends, offer } = aPacing({ wakesAtOnce: false });
     const take = (ms: number) => pacing.admit(1, async () => void (parts.nowMs += ms));
+    parts.syncs.slowdown = 3;
     await take(5000);
     pacing.noteClient();
-    await take(batchMsUsual);
+    parts.syncs.slowdown = 1;
+    await take(5000);
     assert.deepEqual(parts.restsMs, []);
-    await take(batchMsUsual + 10);
+    parts.syncs.slowdown = 3;
+    await take(10);
     parts.wakes.pop()();
     await pacing.admit(1, async (prepared) => {
       parts.nowMs += 400;
@@ -89,7 +92,7 @@ describe("pacing", () => {
       parts.nowMs += 5000;
       for (let tick = 0; tick < pacingLimits.stuckTicks; tick++) pacing.tick();
     });
-    assert.deepEqual(parts.restsMs, [10 * restRatio, restMsMax]);
+    assert.deepEqual(parts.restsMs, [20, pacingLimits.restMsMax]);
     await offer(0);
     assert.equal(ends.length, 0);
     parts.wakes.pop()();
@@ -151,9 +154,11 @@ describe("pacing", () => {
     await pacing.rest(3);
     pacing.noteClient();
     await pacing.rest(4);
+    parts.syncs.slowdown = 3;
+    await pacing.rest(4);
     for (let tick = 0; tick < pacingLimits.presenceTicks; tick++) pacing.tick();
     await pacing.rest(5);
-    assert.deepEqual(parts.restsMs, [4]);
+    assert.deepEqual(parts.restsMs, [4, 20]);
   });
 });
 
@@ -191,6 +196,28 @@ describe("a cluster with background work", () => {
       await ingesting;
       assert.ok(passedMax <= 5, `a put waited for ${passedMax} batches`);
       assert.deepEqual(cluster.failures, []);
+    });
+  });
+
+  it("cleans more slowly after its log was slow to sync, and recovers", async () => {
+    const cluster = new ACluster({ size: 1 });
+    await cluster.world.finish(async () => {
+      await cluster.start("m0");
+      const member = cluster.member("m0");
+      const restMs = async () => {
+        await put(member, ["probe", "1"]);
+        const startMs = cluster.world.nowMs;
+        await member.pacing.rest(100);
+        return Math.round((cluster.world.nowMs - startMs) / 100) * 100;
+      };
+      assert.equal(await restMs(), 100);
+      cluster.world.disk("m0").setDelays(200, 200);
+      assert.equal(await restMs(), 500);
+      cluster.world.disk("m0").setDelays();
+      await cluster.sleep(35_000);
+      assert.equal(await restMs(), 300);
+      await cluster.sleep(65_000);
+      assert.equal(await restMs(), 100);
     });
   });
 
