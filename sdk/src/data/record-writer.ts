@@ -27,6 +27,8 @@ const ingest = { ...bulkMethods.ingest, request: etcd.packedBatchWire };
 const bulkPutsMax = 4096;
 /** Each scattered key may need its own index page, and other writes wait for the whole batch. */
 const scatteredPutsMax = 512;
+/** A member takes batches in order, so another import waits for all that were sent. */
+const batchesSentMax = 8;
 /** etcd's default `--max-txn-ops`. */
 const txnPutsMax = 128;
 /** The maximum number of partitions, and so of splits that can interrupt a round. */
@@ -82,7 +84,8 @@ export class RecordWriter {
     this.#pending = [...batches];
     for (let splits = 0; ; splits++) {
       try {
-        return await withRetries(this.#connection, () => this.#send());
+        while (this.#pending.length > 0) await withRetries(this.#connection, () => this.#send());
+        return;
       } catch (error) {
         if (!isAcrossPartitions(error) || splits === splitsMax) throw error;
         // Use a new client id, so that no earlier batch can later fill a gap in the sequence.
@@ -101,7 +104,7 @@ export class RecordWriter {
       return;
     }
     const { client } = this.#stream;
-    const requests = this.#pending.map(({ puts }, index) => {
+    const requests = this.#pending.slice(0, batchesSentMax).map(({ puts }, index) => {
       const sequence = this.#sequence + BigInt(index + 1);
       const head = etcd.bulkBatchWire.encode({ client, sequence, puts: [] });
       return new etcd.PackedBatch(concatBytes([head, puts]));

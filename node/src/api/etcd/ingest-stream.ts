@@ -40,7 +40,8 @@ async function write({
     return await handler.propose({ bulkBatch }, call);
   };
   const prepare = async (prepared: () => void): Promise<Outcome> => {
-    if (!handler.isAnonymous(call)) await handler.backend.readAhead?.prepare(bulkBatch);
+    const isWanted = !call.signal.aborted && !handler.isAnonymous(call);
+    if (isWanted) await handler.backend.readAhead?.prepare(bulkBatch);
     prepared();
     return await propose();
   };

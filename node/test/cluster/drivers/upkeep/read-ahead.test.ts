@@ -68,6 +68,15 @@ async function inColdCluster(test, cacheBytes?: number) {
 }
 
 describe("reading ahead of a bulk batch", () => {
+  it("is skipped if the stream ended while the batch waited", () =>
+    inColdCluster(async ({ member }) => {
+      await put(member, ["probe", "1"]);
+      const { misses } = member.machine.storage.cache;
+      const signal = { aborted: true };
+      await assert.rejects(send(member, { ...scattered, signal }), { code: "STOPPED" });
+      assert.equal(member.machine.storage.cache.misses, misses);
+    }));
+
   it("leaves no member a page to read while other writes wait", () =>
     inColdCluster(async ({ cluster, member, reads }) => {
       await put(member, ["probe", "1"]);
