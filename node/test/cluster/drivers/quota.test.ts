@@ -46,6 +46,21 @@ describe("the quota", () => {
     assert.deepEqual(quotas, [100 * 2 ** 30, 2 * 2 ** 30, 2 ** 30]);
   });
 
+  it("raises the alarm for a full disk without waiting for a compaction's cleaning", async () => {
+    let free = 2 ** 40;
+    const cluster = new ACluster({ size: 1, space: { freeBytes: () => Promise.resolve(free) } });
+    await cluster.world.finish(async () => {
+      await cluster.startAll();
+      const member = cluster.member("m0");
+      for (const value of ["old", "new"]) await put(member, ["key", value]);
+      cluster.tableStalls.set("m0", cluster.sleep(60_000));
+      await member.propose(aCompaction(member.machine.revision));
+      free = 1_000;
+      await cluster.sleep(10_000);
+      assert.equal(member.machine.alarms.raised().length, 1);
+    });
+  });
+
   it("refuses a defragmentation that would fill the disk", async () => {
     const cluster = new ACluster({ size: 1, space: { freeBytes: () => Promise.resolve(1_000) } });
     await cluster.world.finish(async () => {

@@ -87,7 +87,8 @@ export class SpaceWatch {
     if (!isFull()) return;
     // This member may lag behind a compaction, or not have removed its versions yet.
     if ((await group.read().catch(asClusterError)) !== undefined) return;
-    await reclaimer.cleaned();
+    // Cleaning frees no disk space, and writes would go on meanwhile.
+    if (free >= freeBytesMin) await reclaimer.cleaned();
     if (!isFull()) return;
     log.write("error", "no room for more data: only reads and deletions are taken", {
       sizeBytes: state.machine.sizeInUseBytes,
