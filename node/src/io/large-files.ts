@@ -2,6 +2,7 @@
 import { createReadStream } from "node:fs";
 import { cp, lstat, open, readdir, rm, stat, unlink } from "node:fs/promises";
 import { dirname, join } from "node:path";
+import { PortError } from "#ports";
 import { FreeingQueue } from "./freeing-queue.ts";
 
 /** A larger sync delays all others on the disk, and so each put of a node that runs there. */
@@ -28,16 +29,19 @@ export async function writeLargeFile(
   }
 }
 
-/** Follows symbolic links. */
+/** Follows symbolic links. @throws PortError `LOCKED` if a file shrinks meanwhile */
 export async function copyDirectory(from: string, to: string): Promise<void> {
   await cp(from, to, { recursive: true, dereference: true, filter: copyIfFile });
 }
 
 /** `cp` never ends if a file shrinks meanwhile, as a freed one does. Returns true for the rest. */
 async function copyIfFile(source: string, path: string): Promise<boolean> {
-  if (!(await stat(source)).isFile()) return true;
+  const before = await stat(source);
+  if (!before.isFile()) return true;
   await writeLargeFile({ path }, chunksOf(source));
-  return false;
+  if ((await stat(path)).size >= before.size) return false;
+  const message = `${source} shrank while it was copied; stop the node, and try again`;
+  throw new PortError({ code: "LOCKED", message });
 }
 
 /** @yields the file's bytes; it is not opened before the first is asked for */

@@ -74,15 +74,17 @@ describe("large files", () => {
     return join(directory, name);
   };
 
-  it("are copied through symbolic links, and up to their end if they shrink", async () => {
+  it("are copied through symbolic links, and LOCKED if they shrink meanwhile", async () => {
     for (const name of ["from", "other/inner"])
       mkdirSync(join(directory, name), { recursive: true });
     symlinkSync(join(directory, "other"), join(directory, "from/linked"));
     const shrinking = make("other/inner/segment", 16);
-    handles.datasync = async () => truncateSync(shrinking, 5 * mebibyte);
     await copyDirectory(join(directory, "from"), join(directory, "to"));
+    handles.datasync = async () => truncateSync(shrinking, 5 * mebibyte);
+    const copying = copyDirectory(join(directory, "from"), join(directory, "short"));
+    await assert.rejects(copying, { code: "LOCKED", message: /segment shrank/ });
     rmSync(join(directory, "other"), { recursive: true });
-    assert.equal(statSync(join(directory, "to/linked/inner/segment")).size, 5 * mebibyte);
+    assert.equal(statSync(join(directory, "to/linked/inner/segment")).size, 16 * mebibyte);
   });
 
   it("are deleted in steps, except what is linked from elsewhere", async () => {
