@@ -213,7 +213,7 @@ export class Standing {
   }
 
   tick(): void {
-    if (this.#ticks === lossReportTicks) this.#reportLoss();
+    if (this.#ticks >= lossReportTicks) this.#reportLoss();
     if (this.#ticks++ % greetingTicks !== 0) return;
     this.#remember({}).catch(this.#parts.failed);
     this.#parts.wire.dial?.(this.peers);
