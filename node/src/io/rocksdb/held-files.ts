@@ -63,9 +63,9 @@ export class HeldFiles {
       this.#held.delete(name);
       this.#queue.add(file);
     }
-    // The oldest first, since they are the next to be merged.
+    // The oldest first, since they are the next to be merged. Logs are few and short-lived.
     for (const name of [...names].toSorted()) {
-      if (this.#held.has(name) || this.#held.size >= heldMax) continue;
+      if (this.#held.has(name) || (this.#held.size >= heldMax && dataFile.test(name))) continue;
       const file = await open(join(this.#path, name), "r+").catch(ignored);
       if (file !== undefined) this.#held.set(name, file);
     }
