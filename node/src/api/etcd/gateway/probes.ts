@@ -79,7 +79,8 @@ async function readFailure(
 ): Promise<string | undefined> {
   const range = { ...etcd.rangeRequestWire.empty(), key: Uint8Array.of(0), keysOnly: true };
   try {
-    if (!serializable) await handler.readBarrier({ range });
+    // Without the range, so that background work does not give way to a probe.
+    if (!serializable) await handler.readBarrier();
     valueOf(handler.backend.machine.range(range));
     return undefined;
   } catch (error) {
