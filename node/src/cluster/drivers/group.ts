@@ -25,6 +25,7 @@ import { clusterLimits } from "./limits.ts";
 import type { Stamp } from "./history/proposal-stamps.ts";
 import { Proposals, type Answer } from "./proposals.ts";
 import { ReadRounds } from "./read-rounds.ts";
+import type { SlowSyncs } from "./upkeep/slow-syncs.ts";
 
 export interface GroupParts {
   readonly number: number;
@@ -50,8 +51,7 @@ export interface GroupParts {
   readonly apply: (entries: readonly Entry[]) => Promise<boolean> | undefined;
   readonly appliedIndex: () => number;
   readonly applied: () => void;
-  /** Called with the time that a sync of the log took. */
-  readonly synced: (ms: number) => void;
+  readonly syncs: SlowSyncs;
   readonly failed: (error: unknown) => void;
 }
 
@@ -328,7 +328,7 @@ export class Group {
     if (synced !== undefined) {
       const startMs = clock.monotonicMs();
       await synced;
-      this.#parts.synced(clock.monotonicMs() - startMs);
+      this.#parts.syncs.note(clock.monotonicMs() - startMs);
     }
     send(messages.filter((message) => !isEarly(message)));
     if (waited !== undefined && (await waited)) return this.#reopen();

@@ -96,7 +96,7 @@ export class ClusterMember implements ClusterBackend {
   #cancelTick: () => void = () => undefined;
 
   constructor({ options, table, state, raftLog, remembered }: Opened) {
-    const { wire, clock, id: memberId, release = "" } = options;
+    const { wire, clock, id: memberId, release = "", checkpoints: limits } = options;
     this.#options = options;
     this.#state = state;
     this.#raftLog = raftLog;
@@ -110,19 +110,17 @@ export class ClusterMember implements ClusterBackend {
     });
     const groupOf = (number: number): Group | undefined => this.#groupOf(number);
     const ask = (to: number, asked: Asked): Promise<bigint> => this.#ask(to, asked);
-    const limits = options.checkpoints;
     const ended = (): void => this.pacing.admitWaiting();
     const checkpoints = new Checkpoints({ state, raftLog, groupOf, limits, ended });
     this.#checkpoints = checkpoints;
     const syncs = new SlowSyncs(clock);
-    const synced = (ms: number): void => syncs.note(ms);
     this.pacing = new Pacing({ ...options, state, table, checkpoints, syncs });
     const applied = (): void => {
       this.#checkpoints.consider(options.failed);
       this.levels.consider();
     };
     const stamp = createStamp({ ...options, state });
-    const parts = { ...options, memberId, raftLog, state, applied, synced, groupOf, ask, stamp };
+    const parts = { ...options, memberId, raftLog, state, applied, syncs, groupOf, ask, stamp };
     const upkeep = { ...parts, table, checkpoints, pacing: this.pacing };
     const first = new Group({
       ...parts,

@@ -11,7 +11,7 @@ import type { SavedState } from "./saved-state.ts";
 
 interface Parts extends Pick<
   GroupParts,
-  "memberId" | "raftLog" | "timers" | "entropy" | "log" | "applied" | "synced" | "stamp" | "failed"
+  "memberId" | "raftLog" | "timers" | "entropy" | "log" | "applied" | "syncs" | "stamp" | "failed"
 > {
   readonly state: SavedState;
   readonly clock: Clock;
