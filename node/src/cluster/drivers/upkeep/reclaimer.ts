@@ -29,6 +29,7 @@ export class Reclaimer {
   readonly #parts: Parts;
   #cleaning: Promise<void> | undefined;
   #defragmented: Promise<unknown> = Promise.resolve();
+  #isUrgent = false;
   #isClosed = false;
 
   constructor(parts: Parts) {
@@ -45,8 +46,15 @@ export class Reclaimer {
       .catch(this.#parts.failed)
       .finally(() => {
         this.#cleaning = undefined;
+        this.#isUrgent = false;
       });
     return this.#cleaning;
+  }
+
+  /** As `cleaned`, without rests, for when writes are waiting for it. */
+  cleanedUrgently(): Promise<void> {
+    this.#isUrgent = true;
+    return this.cleaned();
   }
 
   /** Rewrites the table's files. Calls run one after another; reads and writes go on meanwhile. */
@@ -84,7 +92,7 @@ export class Reclaimer {
     const { checkpoints, clock, pacing, failed } = this.#parts;
     for (let workedMs = 0; this.#isDue;) {
       // Yield first, so that responses to this turn's entries can pin the versions they read.
-      await pacing.rest(workedMs);
+      await pacing.rest(this.#isUrgent ? 0 : workedMs);
       const startMs = clock.monotonicMs();
       const hasMore = this.#cleanUntil(startMs + pacingLimits.cleaningMsMax);
       if (hasMore) checkpoints.consider(failed);

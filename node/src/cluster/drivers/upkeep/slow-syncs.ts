@@ -6,9 +6,9 @@
 import type { Clock } from "#ports";
 
 export const slowSyncLimits = Object.freeze({
-  /** A sync that takes twice as long halves the speed of background work. */
+  /** After a sync that takes n times as long, background work takes n² times as long. */
   syncMsUsual: 40,
-  slowdownMax: 3,
+  slowdownMax: 6,
   halfLifeMs: 60_000,
 });
 
@@ -28,7 +28,8 @@ export class SlowSyncs {
   }
 
   note(syncMs: number): void {
-    const ratio = Math.min(syncMs / slowSyncLimits.syncMsUsual, slowSyncLimits.slowdownMax);
+    const { syncMsUsual, slowdownMax } = slowSyncLimits;
+    const ratio = Math.min((syncMs / syncMsUsual) ** 2, slowdownMax);
     if (ratio <= 1 || ratio <= this.slowdown) return;
     this.#worst = { ratio, atMs: this.#clock.monotonicMs() };
   }

@@ -88,7 +88,7 @@ export class SpaceWatch {
     // This member may lag behind a compaction, or not have removed its versions yet.
     if ((await group.read().catch(asClusterError)) !== undefined) return;
     // Cleaning frees no disk space, and writes would go on meanwhile.
-    if (free >= freeBytesMin) await reclaimer.cleaned();
+    if (free >= freeBytesMin) await reclaimer.cleanedUrgently();
     if (!isFull()) return;
     log.write("error", "no room for more data: only reads and deletions are taken", {
       sizeBytes: state.machine.sizeInUseBytes,

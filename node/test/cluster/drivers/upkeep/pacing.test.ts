@@ -211,12 +211,14 @@ describe("a cluster with background work", () => {
         return Math.round((cluster.world.nowMs - startMs) / 100) * 100;
       };
       assert.equal(await restMs(), 100);
+      cluster.world.disk("m0").setDelays(80, 80);
+      assert.equal(await restMs(), 700);
       cluster.world.disk("m0").setDelays(200, 200);
-      assert.equal(await restMs(), 500);
+      assert.equal(await restMs(), pacingLimits.restMsMax);
       cluster.world.disk("m0").setDelays();
-      await cluster.sleep(35_000);
-      assert.equal(await restMs(), 300);
-      await cluster.sleep(65_000);
+      await cluster.sleep(60_000);
+      assert.equal(await restMs(), 500);
+      await cluster.sleep(100_000);
       assert.equal(await restMs(), 100);
     });
   });
