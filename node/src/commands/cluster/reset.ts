@@ -38,7 +38,7 @@ export async function resetCluster({
   const next =
     made === undefined
       ? [
-          "Start this node, and run this on a running member (`remove` only if it lists the node):",
+          "Run this on a running member (`remove` only if it lists the node), then start the node:",
           `pyralogd cluster member remove ${nodeId}`,
           `pyralogd cluster member add ${nodeId}@HOST:PORT`,
         ]
