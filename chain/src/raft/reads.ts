@@ -10,12 +10,11 @@ import { broadcastHeartbeat } from "./replication.ts";
 import { messageType, none, type Message } from "./types.ts";
 
 export function handleReadIndex(raft: Raft, message: Message): void {
-  if (raft.tracker.isSingleton) {
-    answerRead(raft, { message, index: raft.log.committed });
-  } else if (raft.hasCommittedInTerm()) {
+  if (raft.hasCommittedInTerm()) {
     confirmThenAnswer(raft, message);
   } else {
-    // Until it commits in its own term, a leader may not know the latest commit index.
+    // Until it commits in its own term, a leader may not know the latest commit index. That
+    // includes a sole voter after a crash, since the commit index is not synced.
     raft.earlyReads.push(message);
   }
 }
@@ -29,7 +28,8 @@ export function releaseEarlyReads(raft: Raft): void {
 }
 
 function confirmThenAnswer(raft: Raft, message: Message): void {
-  if (raft.config.readOnly === "leaseBased" || isConfirmedByReader(raft, message)) {
+  const needsNoQuorum = raft.tracker.isSingleton || raft.config.readOnly === "leaseBased";
+  if (needsNoQuorum || isConfirmedByReader(raft, message)) {
     answerRead(raft, { message, index: raft.log.committed });
     return;
   }
