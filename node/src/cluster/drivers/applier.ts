@@ -16,6 +16,7 @@ import {
 } from "#cluster/raft";
 import type { Group } from "./group.ts";
 import { clusterLimits } from "./limits.ts";
+import { replaceLeader } from "./membership/succession.ts";
 import type { PartitionGroups } from "./partition-groups.ts";
 import type { Answer } from "./proposals.ts";
 import type { SavedState } from "./saved-state.ts";
@@ -237,6 +238,9 @@ export class Applier {
     const outcome = this.#state.machine.apply({ index, request: noRequest });
     const answer: Answer = error === undefined ? outcome : refused(error);
     this.#first.settle(change.id, answer);
+    if (error === undefined && change.type === confChangeType.removeNode) {
+      replaceLeader(this.#first, { gone: change.nodeId, timers: this.#timers });
+    }
   }
 
   /** Deterministic on every member, whichever one proposed the change. */

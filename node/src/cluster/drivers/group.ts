@@ -4,9 +4,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { ClusterError, type ClusterErrorCode } from "#cluster/mvcc";
 import type { Clock, Entropy, Log, Timers } from "#ports";
 import {
-  createMessage,
   messageType,
-  none,
   RaftError,
   RawNode,
   type ConfChange,
@@ -23,6 +21,7 @@ import { CommitNotices } from "./commit-notices.ts";
 import { inBatches } from "./in-batches.ts";
 import { clusterLimits } from "./limits.ts";
 import type { Stamp } from "./history/proposal-stamps.ts";
+import { keepAlives } from "./membership/keep-alives.ts";
 import { Proposals, type Answer } from "./proposals.ts";
 import { ReadRounds } from "./read-rounds.ts";
 import type { SlowSyncs } from "./upkeep/slow-syncs.ts";
@@ -228,7 +227,12 @@ export class Group {
     this.#parts.send(keepAlives(this.status));
   }
 
-  /** Starts an election at once, for a cluster of one. */
+  /** Lets this follower vote at once, and holds its proposals back for the next leader. */
+  forgetLeader(): void {
+    this.#tell(() => this.#raft.forgetLeader());
+  }
+
+  /** Starts an election at once. */
   campaign(): void {
     this.#tell(() => this.#raft.campaign());
   }
@@ -336,7 +340,9 @@ export class Group {
     this.#raft.advance(ready);
     this.#reads.applied(this.#parts.appliedIndex());
     this.#parts.applied();
-    if (ready.softState !== undefined) this.#offerAgain();
+    if (ready.softState === undefined) return;
+    this.#offerAgain();
+    this.#reads.askAgain();
   }
 
   /** Writes the `ready` to the log. Returns the sync's promise, if anything depends on it. */
@@ -379,18 +385,4 @@ export class Group {
   #ask(context: Uint8Array): void {
     this.#tell(() => this.#raft.readIndex(context));
   }
-}
-
-/**
- * A leader's heartbeats, or a follower's response to one. They carry no commit index and confirm
- * no read, so they only put off an election, and need not wait for the log.
- */
-function keepAlives({ id, role, lead, hardState, progress }: Status): Message[] {
-  const sender = { from: id, term: hardState.term };
-  if (role === "leader") {
-    const followers = [...progress.keys()].filter((to) => to !== id);
-    return followers.map((to) => createMessage({ ...sender, type: messageType.heartbeat, to }));
-  }
-  if (lead === none) return [];
-  return [createMessage({ ...sender, type: messageType.heartbeatResponse, to: lead })];
 }

@@ -5,13 +5,14 @@
 import { defined, refused, type Result } from "@pyralog/chain/base";
 import type { etcd } from "@pyralog/chain/codec";
 import { checkProposal, ClusterError, isGrowing } from "#cluster/mvcc";
-import type {
-  ClusterBackend,
-  ClusterHeader,
-  ClusterStatus,
-  KeyValueMachine,
-  MemberChange,
-  MembersChanged,
+import {
+  memberIdOf,
+  type ClusterBackend,
+  type ClusterHeader,
+  type ClusterStatus,
+  type KeyValueMachine,
+  type MemberChange,
+  type MembersChanged,
 } from "#cluster/machine";
 import type { PeerId } from "#ports";
 import { none } from "#cluster/raft";
@@ -201,7 +202,10 @@ export class ClusterMember implements ClusterBackend {
     await this.standing.start();
     await this.#options.wire.start({
       connected: (peer) => this.standing.connected(peer),
-      disconnected: (peer) => this.standing.disconnected(peer),
+      disconnected: (peer) => {
+        this.standing.disconnected(peer);
+        this.#others.disconnected(memberIdOf(peer));
+      },
       received: ({ peer, bytes }) => this.#traffic.received(peer, bytes),
     });
     const { voters, learners } = this.#state.confState;

@@ -7,6 +7,7 @@ import type { PartitionGroup } from "#cluster/partitions";
 import type { Clock } from "#ports";
 import { none, type Entry, type EntryId, type Message } from "#cluster/raft";
 import { Group, type GroupParts } from "./group.ts";
+import { replaceLeader } from "./membership/succession.ts";
 import type { SavedState } from "./saved-state.ts";
 
 interface Parts extends Pick<
@@ -90,6 +91,13 @@ export class PartitionGroups {
       if (--running.ticksToCampaign === 0 && group.status.lead === none) group.campaign();
       if (now - running.toldMs >= tellAgainMs) this.#tellAgain(number, running);
     }
+  }
+
+  /** Call when a member's connection has closed: each group that it led needs another leader. */
+  disconnected(gone: number): void {
+    const { first, timers } = this.#parts;
+    replaceLeader(first, { gone, timers });
+    for (const { group } of this.#running.values()) replaceLeader(group, { gone, timers });
   }
 
   async close(): Promise<void> {

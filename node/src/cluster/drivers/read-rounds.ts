@@ -79,10 +79,15 @@ export class ReadRounds {
       this.#giveUp(round.readers, isLate);
       this.#round = undefined;
       this.#begin();
-    } else if (round.index === undefined && now - round.askedMs >= askAgainMs) {
-      round.askedMs = now;
-      this.#ask(round.context);
-    }
+    } else if (now - round.askedMs >= askAgainMs) this.askAgain();
+  }
+
+  /** Repeats an unanswered request. Call when the leader has changed. */
+  askAgain(): void {
+    const round = this.#round;
+    if (round === undefined || round.index !== undefined) return;
+    round.askedMs = this.#clock.monotonicMs();
+    this.#ask(round.context);
   }
 
   close(): void {
