@@ -13,8 +13,19 @@ const maps = new Map();
 
 // oxlint-disable-next-line typescript/unbound-method -- Node's formatter has no `this`
 const format = Error.prepareStackTrace;
-Error.prepareStackTrace = (error, calls) =>
-  String(format(error, calls)).replaceAll(positionInBundle, positionInSource);
+Error.prepareStackTrace = (error, calls) => {
+  const trace = String(format(error, calls));
+  return isLostConnection(error) ? trace : trace.replaceAll(positionInBundle, positionInSource);
+};
+
+/**
+ * Node reads the trace of each failed write to a stream. Reading a map for it would stall a member
+ * for 100 ms, just when another has gone.
+ * @param {Error} error
+ */
+function isLostConnection(error) {
+  return "code" in error && (error.code === "EPIPE" || error.code === "ECONNRESET");
+}
 
 /** @param {string} position */
 function positionInSource(position) {

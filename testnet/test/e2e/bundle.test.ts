@@ -87,6 +87,11 @@ describe("a program in a clone", () => {
     assert.ok(run().stdout.includes(`${project}/node/src/main.ts:4:13`));
   });
 
+  it("reads no source map for a lost connection", () => {
+    write("node/src/main.ts", 'console.log(Object.assign(new Error(), { code: "EPIPE" }).stack);');
+    assert.match(run().stdout, /node-src-main\.mjs:\d+/);
+  });
+
   it("runs from its sources where bundling fails or the bundler is not installed", () => {
     write("node/src/main.ts", "console.log(process.argv[1]);");
     write("wallet-cli/src/main.ts", "const = ;");
