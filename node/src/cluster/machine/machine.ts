@@ -345,9 +345,18 @@ export class KeyValueMachine {
 
   #refusalOf(request: Request): ClusterError | undefined {
     const error = this.alarms.refusalOf(request) ?? this.auth.check(request, this.leases);
-    const { tables, across, shards } = this;
-    const invalid = error ?? tables.refusalOf(request) ?? this.history.refusalOf(request);
+    const { across, shards } = this;
+    const invalid = error ?? this.#checkContents(request);
     return invalid ?? across.checkFree(request) ?? shards.commits.checkFree(request);
+  }
+
+  /** A resent batch writes nothing, so it gets its receipt even if it would not fit now. */
+  #checkContents(request: Request): ClusterError | undefined {
+    const error = this.tables.refusalOf(request) ?? this.history.refusalOf(request);
+    if (error === undefined || request.bulkBatch === undefined) return error;
+    const { client, sequence } = request.bulkBatch;
+    const written = this.shards.bulkMarks.get(client)?.sequence ?? 0n;
+    return written > 0n && sequence <= written ? undefined : error;
   }
 
   *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {

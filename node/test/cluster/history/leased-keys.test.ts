@@ -92,6 +92,8 @@ describe("the logged keys of a lease", () => {
     for (const request of allowed) cluster.tell(request);
     assert.equal(machine.revision, revision + allowed.length);
     assert.equal(cluster.tell(enabling("/q/")), "HISTORY_LEASE_FULL");
+    const resent = cluster.tell(aBatch(["/p/101/1001"], 1n));
+    assert.deepEqual([resent.kind, machine.revision], ["bulkBatch", revision + allowed.length]);
   });
 
   it("are counted exactly, whatever was counted before", () => {
