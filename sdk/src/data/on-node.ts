@@ -24,6 +24,8 @@ export interface Connection {
   readonly node: DataNode;
   /** Replaces `node` by the first endpoint that answers, and signs in there. */
   reconnect(): Promise<void>;
+  /** Tells the user why the work is waiting. */
+  readonly say?: (text: string) => void;
 }
 
 const endpointDefault = "127.0.0.1:2379";
@@ -42,6 +44,7 @@ export async function onNode<Value>(
   const { endpoints: addresses, user, tls } = await accessOf(context, place);
   const connection = {
     node: await connect(addresses, tls),
+    say: (text: string): void => context.output.say(text),
     async reconnect(): Promise<void> {
       this.node.close();
       // The endpoint that failed may still accept connections, so it is tried last.

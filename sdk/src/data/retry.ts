@@ -18,12 +18,16 @@ export async function withRetries<Value>(
       return await work();
     } catch (error) {
       if (tries === triesMax || !isTransient(error)) throw error;
+      // An expired token is routine.
+      if (!isTokenStale(error)) {
+        connection.say?.(`Trying again (attempt ${tries + 1} of ${triesMax}): ${error.message}`);
+      }
       if (tries > 1) await sleep((tries - 1) * pauseStepMs);
     }
   }
 }
 
-function isTransient(error: unknown): boolean {
+function isTransient(error: unknown): error is ClientError {
   const isLost = error instanceof ClientError && error.code === "NODE_UNREACHABLE";
   const isBusy =
     error instanceof ClientError && /too many requests|has locked a key/.test(error.message);
