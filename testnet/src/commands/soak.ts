@@ -82,6 +82,7 @@ const command = new Command("npm run soak --")
   .option("--seconds <s>", "of fuzz: how long each target runs (180)", numberFrom)
   .option("--hours <h>", "of sim: the simulated time (100)", roundsFrom)
   .option("--keys <n>", "of large: how many keys (10000000)", roundsFrom)
+  .option("--cgroup <directory>", "of large: caps each member's memory, below this control group")
   .option("--from <release>", "of upgrade: a commit, or a folder with its packages (e2861080)")
   .showHelpAfterError()
   .parse();
@@ -93,6 +94,7 @@ const options = command.opts<{
   seconds?: number;
   hours?: number;
   keys?: number;
+  cgroup?: string;
   from?: string;
 }>();
 const { seed = randomInt(seedsMax) } = options;
@@ -108,6 +110,9 @@ if (options.hours !== undefined && name !== "sim") {
 if (options.keys !== undefined && name !== "large") {
   command.error("error: only large takes a number of keys; leave --keys out");
 }
+if (options.cgroup !== undefined && name !== "large") {
+  command.error("error: only large caps memory; leave --cgroup out");
+}
 if (options.from !== undefined && name !== "upgrade") {
   command.error("error: only upgrade starts from another release; leave --from out");
 }
@@ -121,8 +126,9 @@ const part = options.rounds === undefined ? "" : ` --rounds ${options.rounds}`;
 const time = options.seconds === undefined ? "" : ` --seconds ${options.seconds}`;
 const hours = options.hours === undefined ? "" : ` --hours ${options.hours}`;
 const keys = options.keys === undefined ? "" : ` --keys ${options.keys}`;
+const cgroup = options.cgroup === undefined ? "" : ` --cgroup ${options.cgroup}`;
 const from = options.from === undefined ? "" : ` --from ${options.from}`;
-const flags = `--seed ${seed}${part}${time}${hours}${keys}${from}`;
+const flags = `--seed ${seed}${part}${time}${hours}${keys}${cgroup}${from}`;
 say(`soak ${name}; again with: npm run soak -- ${name} ${flags}`);
 const { seeds, counts, failures } = await run({ ...options, seed, say });
 const verdict = failures.length === 0 ? "ok" : failures.join("; ");

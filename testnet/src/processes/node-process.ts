@@ -36,6 +36,8 @@ export interface NodeProcessOptions {
 export interface NodeRun {
   /** The file that is run in place of `pyralogd`. */
   readonly entry?: string;
+  /** A command that replaces itself with the one that follows it. */
+  readonly wrapper?: readonly string[];
   /** Variables beside the inherited ones. */
   readonly environment?: Readonly<Record<string, string>>;
   /** Settings that win over the others. */
@@ -80,9 +82,10 @@ export class NodeProcess {
     const log = openSync(path, "a");
     const flags = Object.entries(settings).map(([key, value]) => `--${key}=${value}`);
     const file = bundled(run.entry ?? entry);
+    const [command, ...words] = [...(run.wrapper ?? []), process.execPath];
     const child = spawn(
-      process.execPath,
-      [...nodeArguments({ isLasting: true }), file, "start", "--home", home, ...flags],
+      command,
+      [...words, ...nodeArguments({ isLasting: true }), file, "start", "--home", home, ...flags],
       { stdio: ["ignore", log, log, "ipc"], env: { ...environment(file), ...run.environment } },
     );
     closeSync(log);

@@ -9,6 +9,7 @@ import { ChainError } from "@pyralog/chain/base";
  * - `CUT_LEAKS`: a node that was cut off still took part, so the test proved nothing.
  * - `DATA_LOST`: an acknowledged record is missing or was written twice.
  * - `TOO_SLOW`: a lagging node catches up too slowly.
+ * - `CAP_UNAVAILABLE`: a node's memory cannot be limited.
  */
 export type ScenarioErrorCode =
   | "NODE_ENDED"
@@ -18,6 +19,7 @@ export type ScenarioErrorCode =
   | "DAMAGE_SILENT"
   | "CUT_LEAKS"
   | "DATA_LOST"
-  | "TOO_SLOW";
+  | "TOO_SLOW"
+  | "CAP_UNAVAILABLE";
 
 export class ScenarioError extends ChainError<ScenarioErrorCode> {}

@@ -9,6 +9,8 @@ export interface SoakOptions {
   readonly hours?: number;
   /** Of the large store. */
   readonly keys?: number;
+  /** Of the large store: the control group below which each member gets its own. */
+  readonly cgroup?: string;
   /** Of the rolling upgrade: the earlier release, as a commit or a folder. */
   readonly from?: string;
 }

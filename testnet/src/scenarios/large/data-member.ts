@@ -8,6 +8,7 @@ import { etcd } from "@pyralog/chain/codec";
 import { GrpcClient, GrpcError, statusCode } from "@pyralog/grpc";
 import { isPortFree, lastLogLine, logPath, NetworkError, NodeProcess } from "#processes";
 import { ScenarioError } from "../scenario-error.ts";
+import type { MemoryCap } from "./memory-cap.ts";
 import { storeMethods } from "./store-methods.ts";
 
 const program = fileURLToPath(new URL("../../../../node/bin/pyralogd.js", import.meta.url));
@@ -32,6 +33,7 @@ export class DataMember {
   readonly #port: number;
   readonly #settings: Readonly<Record<string, string>>;
   readonly #environment: Readonly<Record<string, string>>;
+  readonly #wrapper: readonly string[];
   readonly #process: NodeProcess;
 
   /** The meter wakes each thread a hundred times a second, so a benchmark leaves it out. */
@@ -39,8 +41,11 @@ export class DataMember {
     readonly home: string;
     readonly port: number;
     readonly isMetered: boolean;
+    /** Shared by the node and the commands on its home. */
+    readonly cap?: MemoryCap | undefined;
   }) {
-    const { home, port, isMetered } = options;
+    const { home, port, isMetered, cap } = options;
+    this.#wrapper = cap?.wrapper ?? [];
     this.home = home;
     this.#port = port;
     this.url = `http://127.0.0.1:${port}`;
@@ -71,13 +76,14 @@ export class DataMember {
   /** Runs `pyralogd` on the home, and returns its output. */
   async run(words: readonly string[]): Promise<string> {
     const env = { ...process.env, ...this.#environment, USAGE_FILE: `${this.home}.commands` };
-    const args = [program, ...words, "--home", this.home];
-    return (await promisify(execFile)(process.execPath, args, { env })).stdout.trim();
+    const [command, ...first] = [...this.#wrapper, process.execPath];
+    const args = [...first, program, ...words, "--home", this.home];
+    return (await promisify(execFile)(command, args, { env })).stdout.trim();
   }
 
   async start(settings: Readonly<Record<string, string>> = {}): Promise<void> {
     await refuseTaken({ port: this.#port, count: portsPerMember });
-    this.#process.start({ settings, environment: this.#environment });
+    this.#process.start({ settings, environment: this.#environment, wrapper: this.#wrapper });
   }
 
   stop(): Promise<void> {

@@ -10,6 +10,7 @@ import { withMembers } from "@pyralog/node/api/etcd";
 import { ScenarioError } from "../scenario-error.ts";
 import { DataMember, portsPerMember, retried, withClient } from "./data-member.ts";
 import { ingestLarge, inTenths, largePut } from "./large-load.ts";
+import { MemoryCap, type MemoryCapOptions } from "./memory-cap.ts";
 import { Phases, type Phase } from "./phases.ts";
 import { storeMethods } from "./store-methods.ts";
 
@@ -20,20 +21,26 @@ export interface LargeStore {
   readonly keys: number;
   /** How long puts are timed before any work, to show the machine's own delays. */
   readonly idleMs: number;
+  /** Of each member. */
+  readonly cap?: MemoryCapOptions | undefined;
   readonly say: (line: string) => void;
 }
 
 /** One key in so many is overwritten, so that the compaction has work in every block. */
 const overwrittenEvery = 20;
+/** Three founders, the member that joins, and the restored copy. */
+const homes = 5;
 
-/** @throws ScenarioError `DATA_LOST`, `NODE_ENDED` */
+/** @throws ScenarioError `DATA_LOST`, `NODE_ENDED`, `CAP_UNAVAILABLE` */
 export async function runLargeStore(options: LargeStore): Promise<readonly Phase[]> {
-  const { directory, port, say } = options;
+  const { directory, port, cap, say } = options;
+  const caps = cap === undefined ? [] : Array.from({ length: homes }, () => new MemoryCap(cap));
   const memberAt = (index: number): DataMember =>
     new DataMember({
       home: join(directory, `m${index}`),
       port: port + index * portsPerMember,
       isMetered: true,
+      cap: caps[index],
     });
   const [founders, joiner, copy] = [
     [0, 1, 2].map((index) => memberAt(index)),
@@ -62,6 +69,7 @@ export async function runLargeStore(options: LargeStore): Promise<readonly Phase
     throw new ScenarioError({ code: "DATA_LOST", message });
   } finally {
     await Promise.all(all.map((one) => one.stop()));
+    for (const one of caps) one.remove();
   }
 }
 
@@ -96,15 +104,15 @@ async function fill({ keys, idleMs, say }: LargeStore, running: Running): Promis
   );
 }
 
-/** Replaces a follower, since the removal of a leader costs an election. Returns the new three. */
+/** Replaces the leader, which also takes an election. Returns the new three. */
 async function replace(
   running: Running,
   { joiner, peers }: { readonly joiner: DataMember; readonly peers: readonly string[] },
 ): Promise<readonly DataMember[]> {
-  const { url } = firstOf(running);
   const statuses = await Promise.all(running.serving.map((one) => statusOf(one)));
-  const at = statuses.findLastIndex(({ leader, header }) => leader !== header?.memberId);
+  const at = statuses.findLastIndex(({ leader, header }) => leader === header?.memberId);
   const serving = running.serving.toSpliced(at, 1);
+  const { url } = firstOf({ ...running, serving });
   const peer = `${await joiner.init()}@${joiner.peerAddress}`;
   const check = (): void => assertRunning({ serving });
   await running.phases.run({ name: "replace a member", serving }, () =>
