@@ -11,7 +11,10 @@ export const clusterBugs: readonly PlantedBug[] = [
         replace: "if (round?.index === undefined || index < 0) return;",
       },
     ],
-    harness: { kind: "cluster", fixed: { faults: ["slow-disk", "pause"], mistakes: [] } },
+    harness: {
+      kind: "cluster",
+      fixed: { faults: ["slow-disk", "pause"], lossPerMille: 100, mistakes: [] },
+    },
     fires: ["STALE_ANSWER", "LINEARIZABILITY"],
     seedsMax: 20,
   },
