@@ -57,7 +57,8 @@ export class ReadRounds {
 
   answered({ context, index }: ReadState): void {
     const round = this.#round;
-    if (round !== undefined && equalBytes(context, round.context)) round.index = index;
+    const asked = context.subarray(0, sessionBytes + numberBytes);
+    if (round !== undefined && equalBytes(asked, round.context)) round.index ??= index;
   }
 
   applied(index: number): void {
@@ -87,7 +88,8 @@ export class ReadRounds {
     const round = this.#round;
     if (round === undefined || round.index !== undefined) return;
     round.askedMs = this.#clock.monotonicMs();
-    this.#ask(round.context);
+    // With the same context, late responses to the first request would confirm newer reads.
+    this.#ask(this.#numbered(round.context));
   }
 
   close(): void {
@@ -102,9 +104,13 @@ export class ReadRounds {
     if (this.#round !== undefined || this.#next.length === 0) return;
     const readers = this.#next;
     this.#next = [];
-    const context = concatBytes([this.#session, bigEndian(BigInt(++this.#number), numberBytes)]);
+    const context = this.#numbered(this.#session);
     this.#round = { context, readers, askedMs: this.#clock.monotonicMs(), index: undefined };
     this.#ask(context);
+  }
+
+  #numbered(prefix: Uint8Array): Uint8Array {
+    return concatBytes([prefix, bigEndian(BigInt(++this.#number), numberBytes)]);
   }
 
   #giveUp(readers: readonly Reader[], isLate: (reader: Reader) => boolean): Reader[] {
