@@ -204,6 +204,7 @@ export class ClusterMember implements ClusterBackend {
       connected: (peer) => this.standing.connected(peer),
       disconnected: (peer) => {
         this.standing.disconnected(peer);
+        this.#questions.disconnected(memberIdOf(peer));
         this.#others.disconnected(memberIdOf(peer));
       },
       received: ({ peer, bytes }) => this.#traffic.received(peer, bytes),
@@ -392,6 +393,6 @@ export class ClusterMember implements ClusterBackend {
   }
 
   #ask(to: number, asked: Asked): Promise<bigint> {
-    return this.#questions.ask(asked, (question) => this.#links.send(to, { question }));
+    return this.#questions.ask({ ...asked, to }, (question) => this.#links.send(to, { question }));
   }
 }

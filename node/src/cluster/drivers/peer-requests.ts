@@ -4,6 +4,7 @@ import { clusterLimits } from "./limits.ts";
 import type { PeerAnswer, Question } from "./peer-messages.ts";
 
 interface Waiting {
+  readonly to: number;
   readonly resolve: (value: bigint) => void;
   readonly reject: (error: ClusterError) => void;
   readonly endMs: number;
@@ -20,7 +21,10 @@ export class PeerRequests {
     this.#clock = clock;
   }
 
-  ask(asked: Asked, send: (question: Question) => boolean): Promise<bigint> {
+  ask(
+    { to, ...asked }: Asked & { readonly to: number },
+    send: (question: Question) => boolean,
+  ): Promise<bigint> {
     const number = ++this.#number;
     const question = { ...noQuestion, ...asked, number };
     if (this.#waiting.size >= clusterLimits.requestsWaitingMax) {
@@ -28,7 +32,7 @@ export class PeerRequests {
     }
     return new Promise((resolve, reject) => {
       const endMs = this.#clock.monotonicMs() + clusterLimits.requestMsMax;
-      this.#waiting.set(number, { resolve, reject, endMs });
+      this.#waiting.set(number, { to, resolve, reject, endMs });
       if (send(question)) return;
       this.#waiting.delete(number);
       reject(new ClusterError("NO_LEADER"));
@@ -47,6 +51,15 @@ export class PeerRequests {
     const now = this.#clock.monotonicMs();
     for (const [number, { endMs, reject }] of this.#waiting) {
       if (endMs > now) return;
+      this.#waiting.delete(number);
+      reject(new ClusterError("TIMEOUT"));
+    }
+  }
+
+  /** Times out the requests to a member whose connection has closed. */
+  disconnected(member: number): void {
+    for (const [number, { to, reject }] of this.#waiting) {
+      if (to !== member) continue;
       this.#waiting.delete(number);
       reject(new ClusterError("TIMEOUT"));
     }
