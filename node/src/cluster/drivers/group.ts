@@ -187,6 +187,13 @@ export class Group {
     return this.#reads.read();
   }
 
+  /** As `read`, which a deposed leader passes too. @throws ClusterError `LEADER_CHANGED` */
+  async readAsLeader(term: number): Promise<void> {
+    await this.read();
+    const { role, hardState } = this.status;
+    if (role !== "leader" || hardState.term !== term) throw new ClusterError("LEADER_CHANGED");
+  }
+
   receive(message: Message): void {
     if (message.type === messageType.propose) this.#notices.proposed(message.from);
     this.#tell(() => this.#raft.step(message));

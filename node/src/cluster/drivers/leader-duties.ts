@@ -69,6 +69,7 @@ export class LeaderDuties {
     if (this.#term !== hardState.term) this.#begin(hardState.term, this.#clock.monotonicMs());
     if (keepAlive !== undefined) return this.#renew(keepAlive.lease);
     if (timeToLive !== undefined) {
+      await this.#group.readAsLeader(this.#term);
       const now = this.#clock.monotonicMs();
       return BigInt(this.#leases.remaining(timeToLive.lease, now));
     }
@@ -127,7 +128,7 @@ export class LeaderDuties {
 
   async #renew(lease: bigint): Promise<bigint> {
     // Another leader may have expired the lease by now, or its grant may not be applied yet.
-    await this.#group.read();
+    await this.#group.readAsLeader(this.#term);
     const renewal = this.#leases.renew(lease, this.#clock.monotonicMs());
     if (renewal.kind === "refused") {
       if (renewal.error.code === "NOT_LEADER") throw renewal.error;

@@ -24,10 +24,7 @@ export class LogReservations implements Reservations {
   }
 
   /** Only a leader issues ids, so confirm that this member still leads in the same term. */
-  async confirm(): Promise<void> {
-    await this.#group.read();
-    const { role, hardState } = this.#group.status;
-    const isLeading = role === "leader" && hardState.term === this.#term;
-    if (!isLeading) throw new ClusterError("LEADER_CHANGED");
+  confirm(): Promise<void> {
+    return this.#group.readAsLeader(this.#term);
   }
 }

@@ -25,6 +25,7 @@ const refusals = new Set([
   "MEMBER_DATA_LOST",
   "NO_LEADER",
   "NOT_LEADER",
+  "LEADER_CHANGED",
   "REQUESTS_TOO_MANY",
   "PARTITIONS_SEVERAL",
   "KEY_HELD",
