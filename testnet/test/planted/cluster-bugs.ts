@@ -246,7 +246,7 @@ export const clusterBugs: readonly PlantedBug[] = [
         replace: "",
       },
     ],
-    harness: { kind: "cluster", fixed: { mistakes: ["lost-data"] } },
+    harness: { kind: "cluster", fixed: { faults: [], mistakes: ["lost-data"] } },
     fires: ["DIVERGED"],
     seedsMax: 10,
   },
