@@ -99,7 +99,8 @@ export async function start(options: StartOptions): Promise<void> {
   const { paths } = setup.config;
   clearAwaitedUpgrade(paths);
   const awaits = options.awaitUpgrade === true;
-  const stop = stopper(closing, { paths, log, awaits });
+  const startEnded = Promise.withResolvers<void>();
+  const stop = stopper(closing, { paths, log, awaits, startEnded: startEnded.promise });
   for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => void stop());
   void options.restart?.then(() => stop({}));
   logStart(log, { paths, withChain });
@@ -119,6 +120,8 @@ export async function start(options: StartOptions): Promise<void> {
     saveUpgradeInfo(error, { paths, log, awaits: false });
     setTimeout(() => process.exit(1), stopMsMax).unref();
     throw explainStart(error, setup);
+  } finally {
+    startEnded.resolve();
   }
 }
 
@@ -285,28 +288,33 @@ function mempoolLimitsOf({ config }: NodeSetup): NodeOptions["mempool"] {
 /** Closes everything in reverse order, once, and ends the process. */
 function stopper(
   closing: Closing,
-  parts: Parameters<typeof saveUpgradeInfo>[1],
+  parts: Parameters<typeof saveUpgradeInfo>[1] & { readonly startEnded: Promise<void> },
 ): (failure?: { readonly error?: unknown }) => Promise<void> {
   const { log, awaits } = parts;
   let state: "running" | "stopping" | "waiting" = "running";
   let isAskedToEnd = false;
-  return async (failure) => {
-    isAskedToEnd ||= failure === undefined;
-    if (state === "waiting" && isAskedToEnd) process.exit(0);
-    if (state !== "running") return;
-    state = "stopping";
-    const error = failure?.error;
+  const closeInTime = async (error: unknown): Promise<void> => {
     // Cosmovisor may not switch releases for a process that has ended, so allow a slow close.
     const isAwaited = awaits && error instanceof UpgradeMissing;
     const cancel = systemTimers.after(isAwaited ? awaitedStopMsMax : stopMsMax, () => {
       saveUpgradeInfo(error, { ...parts, awaits: false });
       process.exit(1);
     });
+    // This process lives on, so a start in progress would open more data while it is being copied.
+    if (isAwaited) await parts.startEnded;
     await closeAll(closing, log);
+    cancel();
+  };
+  return async (failure) => {
+    isAskedToEnd ||= failure === undefined;
+    if (state === "waiting" && isAskedToEnd) process.exit(0);
+    if (state !== "running") return;
+    state = "stopping";
+    const error = failure?.error;
+    await closeInTime(error);
     log.write("info", "stopped");
     const isSaved = saveUpgradeInfo(error, parts);
     if (!isSaved || !awaits || isAskedToEnd) process.exit(failure === undefined ? 0 : 1);
-    cancel();
     state = "waiting";
     log.write("info", "waiting to be replaced by the release that has the upgrade");
     // Nothing else keeps the process alive.
@@ -315,7 +323,8 @@ function stopper(
 }
 
 async function closeAll(closing: Closing, log: Log): Promise<void> {
-  for (const close of closing) {
+  // A copy, since a start in progress still adds to the front.
+  for (const close of closing.slice()) {
     try {
       await close();
     } catch (error) {

@@ -43,6 +43,10 @@ export class ANode {
     return `http://${this.#address(1)}`;
   }
 
+  get cluster() {
+    return `http://${this.#address(2)}`;
+  }
+
   get ethereum() {
     return `http://${this.#address(6)}`;
   }
@@ -137,7 +141,7 @@ export class ANode {
       () => `${path}:\n${this.log.slice(-3000)}`,
       async () => {
         const init = { method: "POST", body: JSON.stringify(body) };
-        const answer = await fetch(`http://${this.#address(2)}/v3/kv/${path}`, init);
+        const answer = await fetch(`${this.cluster}/v3/kv/${path}`, init);
         return answer.ok && answer.json();
       },
     );

@@ -77,6 +77,10 @@ for (const engine of engines) {
       // Cosmovisor copies the folder, and goes on if the command `pre-upgrade` exits with 1.
       cpSync(validator.paths.data, join(root, "data-backup"), { recursive: true });
       assert.equal(validator.run("pre-upgrade").status, 1);
+      // The upgrade was due while the node still started: nothing may have opened afterwards.
+      for (const url of [validator.rest, validator.cluster]) {
+        await assert.rejects(fetch(url), ({ cause }) => cause.code === "ECONNREFUSED", url);
+      }
       await validator.stop();
       assert.match(validator.run("status").stderr, /no node answers/);
     });
