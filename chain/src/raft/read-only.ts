@@ -1,4 +1,4 @@
-import { latin1FromBytes } from "#base";
+import { bigEndian, fromBigEndian, latin1FromBytes } from "#base";
 import { jointCommitted, type JointConfig } from "./quorum.ts";
 import type { Message } from "./types.ts";
 
@@ -8,31 +8,32 @@ export interface PendingRead {
   readonly index: number;
 }
 
+const positionBytes = 8;
+
 /**
- * Reads waiting for a quorum to confirm the leadership. A heartbeat carries one read's context, and
- * its acknowledgement confirms all earlier reads too.
+ * Reads waiting for a quorum to confirm the leadership. A heartbeat carries the newest one's
+ * position in this term, and its acknowledgement confirms all earlier reads too. A read's own
+ * context would not do: if its request is repeated, late acknowledgements confirm newer reads.
  */
 export class ReadOnly {
   /** By context, in the order in which they came. */
   readonly #pending = new Map<string, PendingRead & { readonly position: number }>();
   /** The position of the last read that each member has confirmed. */
   readonly #confirmed = new Map<number, number>();
-  #last: { readonly position: number; readonly context?: Uint8Array } = { position: 0 };
+  #last = 0;
 
-  /** A context that is waiting already is not added again. */
-  add(message: Message, index: number): void {
-    const context = contextOf(message);
-    const key = latin1FromBytes(context);
-    if (this.#pending.has(key)) return;
-    const position = this.#last.position + 1;
-    this.#last = { position, context };
-    this.#pending.set(key, { message, index, position });
+  /** Returns the context for heartbeats. A read that is waiting already is not added again. */
+  add(message: Message, index: number): Uint8Array {
+    const key = latin1FromBytes(contextOf(message));
+    if (!this.#pending.has(key)) this.#pending.set(key, { message, index, position: ++this.#last });
+    return contextAt(this.#last);
   }
 
-  /** False if no read with this context is waiting. */
+  /** False if no heartbeat has carried this context. */
   confirm(id: number, context: Uint8Array): boolean {
-    const position = this.#pending.get(latin1FromBytes(context))?.position;
-    if (position === undefined) return false;
+    if (context.length !== positionBytes) return false;
+    const position = Number(fromBigEndian(context));
+    if (position > this.#last) return false;
     this.#confirmed.set(id, Math.max(position, this.#confirmed.get(id) ?? 0));
     return true;
   }
@@ -49,10 +50,14 @@ export class ReadOnly {
     return released;
   }
 
-  /** The newest pending read's context, which the next heartbeat repeats. */
+  /** What the next heartbeat repeats while reads are waiting. */
   get lastContext(): Uint8Array | undefined {
-    return this.#pending.size === 0 ? undefined : this.#last.context;
+    return this.#pending.size === 0 ? undefined : contextAt(this.#last);
   }
+}
+
+function contextAt(position: number): Uint8Array {
+  return bigEndian(BigInt(position), positionBytes);
 }
 
 /** A read travels as the data of a single entry. */

@@ -33,8 +33,7 @@ function confirmThenAnswer(raft: Raft, message: Message): void {
     answerRead(raft, { message, index: raft.log.committed });
     return;
   }
-  const context = contextOf(message);
-  raft.readOnly.add(message, raft.log.committed);
+  const context = raft.readOnly.add(message, raft.log.committed);
   raft.readOnly.confirm(raft.id, context);
   broadcastHeartbeat(raft, context);
 }
@@ -49,7 +48,7 @@ function isConfirmedByReader(raft: Raft, { from }: Message): boolean {
   return jointCommitted(raft.tracker.membership.voters, confirmed) > 0;
 }
 
-/** Handles a heartbeat response that carries a read's context. */
+/** Handles a heartbeat response that carries a read's position. */
 export function confirmRead(raft: Raft, { from, context }: Message): void {
   if (raft.config.readOnly === "leaseBased" || context.length === 0) return;
   if (!raft.readOnly.confirm(from, context)) return;

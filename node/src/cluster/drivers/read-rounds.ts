@@ -88,7 +88,7 @@ export class ReadRounds {
     const round = this.#round;
     if (round === undefined || round.index !== undefined) return;
     round.askedMs = this.#clock.monotonicMs();
-    // With the same context, late responses to the first request would confirm newer reads.
+    // With the same context, a leader of `e2861080` would let late responses confirm newer reads.
     this.#ask(this.#numbered(round.context));
   }
 
