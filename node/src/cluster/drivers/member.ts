@@ -295,10 +295,12 @@ export class ClusterMember implements ClusterBackend {
   }
 
   async timeToLive(lease: bigint): Promise<{ readonly ttl: bigint; readonly granted: bigint }> {
+    const granted = this.machine.leases.get(lease)?.ttl;
     const ttl = await this.#askLeader({ timeToLive: { lease } });
-    // A follower may not know the lease yet, or still know an earlier one of the same id.
     await this.#group.read();
-    return { ttl, granted: BigInt(this.machine.leases.get(lease)?.ttl ?? 0) };
+    // This member was behind, or the id was granted or revoked meanwhile: do not mix two leases.
+    if (granted !== this.machine.leases.get(lease)?.ttl) return this.timeToLive(lease);
+    return granted === undefined ? { ttl: -1n, granted: 0n } : { ttl, granted: BigInt(granted) };
   }
 
   allocateIds(asked: etcd.AllocateIdsRequest): Promise<bigint> {
