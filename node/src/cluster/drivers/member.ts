@@ -295,12 +295,12 @@ export class ClusterMember implements ClusterBackend {
   }
 
   async timeToLive(lease: bigint): Promise<{ readonly ttl: bigint; readonly granted: bigint }> {
-    const granted = this.machine.leases.get(lease)?.ttl;
+    const known = this.machine.leases.get(lease);
     const ttl = await this.#askLeader({ timeToLive: { lease } });
     await this.#group.read();
     // This member was behind, or the id was granted or revoked meanwhile: do not mix two leases.
-    if (granted !== this.machine.leases.get(lease)?.ttl) return this.timeToLive(lease);
-    return granted === undefined ? { ttl: -1n, granted: 0n } : { ttl, granted: BigInt(granted) };
+    if (known !== this.machine.leases.get(lease)) return this.timeToLive(lease);
+    return known === undefined ? { ttl: -1n, granted: 0n } : { ttl, granted: BigInt(known.ttl) };
   }
 
   allocateIds(asked: etcd.AllocateIdsRequest): Promise<bigint> {

@@ -160,29 +160,31 @@ describe("a lease id that is granted again", () => {
       assert.ok((await member.timeToLive(id)).ttl > 590n);
     }));
 
-  it("is not mixed with the earlier lease by a concurrent TimeToLive", () =>
-    inCluster(3, async (cluster) => {
-      const member = cluster.member("m1");
-      await member.propose({ leaseGrant: { id, ttl: 600n } });
-      const asked = [];
-      const askOften = async () => {
-        for (let count = 0; count < 300; count++) {
-          for (const each of cluster.members.values()) asked.push(each.timeToLive(id));
-          await cluster.sleep(5);
+  for (const again of [60n, 600n]) {
+    it(`for ${again} s is not mixed with the earlier lease by a concurrent TimeToLive`, () =>
+      inCluster(3, async (cluster) => {
+        const member = cluster.member("m1");
+        await member.propose({ leaseGrant: { id, ttl: 600n } });
+        const asked = [];
+        const askOften = async () => {
+          for (let count = 0; count < 300; count++) {
+            for (const each of cluster.members.values()) asked.push(each.timeToLive(id));
+            await cluster.sleep(5);
+          }
+        };
+        const grantAgain = async () => {
+          await cluster.sleep(500);
+          await member.propose({ leaseRevoke: { id } });
+          await member.propose({ leaseGrant: { id, ttl: again } });
+        };
+        await Promise.all([askOften(), grantAgain()]);
+        const answers = await Promise.all(asked);
+        assert.deepEqual([answers[0].granted, answers.at(-1).granted], [600n, again]);
+        for (const { ttl, granted } of answers) {
+          assert.ok(ttl <= granted && ttl > granted - 10n, `${ttl} s left of ${granted}`);
         }
-      };
-      const grantAgain = async () => {
-        await cluster.sleep(500);
-        await member.propose({ leaseRevoke: { id } });
-        await member.propose({ leaseGrant: { id, ttl: 60n } });
-      };
-      await Promise.all([askOften(), grantAgain()]);
-      const answers = await Promise.all(asked);
-      assert.deepEqual([answers[0].granted, answers.at(-1).granted], [600n, 60n]);
-      for (const { ttl, granted } of answers) {
-        assert.ok(ttl <= granted && ttl > granted - 10n, `${ttl} s left of ${granted}`);
-      }
-    }));
+      }));
+  }
 
   it("is spared by the expiry and checkpoint of the earlier lease, also after a restart", () => {
     const cluster = new Cluster();
