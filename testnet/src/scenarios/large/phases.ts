@@ -1,10 +1,10 @@
 /** Runs named phases beside a client that puts one key at a time, and keeps the worst figures. */
-import { setTimeout as sleep } from "node:timers/promises";
-import { bytesFromText } from "@pyralog/chain/base";
-import { etcd } from "@pyralog/chain/codec";
-import { GrpcError } from "@pyralog/grpc";
-import { withClient, type DataMember } from "./data-member.ts";
-import { storeMethods } from "./store-methods.ts";
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { defined } from "@pyralog/chain/base";
+import type { DataMember } from "./data-member.ts";
 
 export interface Phase {
   readonly name: string;
@@ -18,8 +18,6 @@ export interface Phase {
   readonly peakBytes: number;
   readonly commandPeakBytes: number;
 }
-
-const putEveryMs = 20;
 
 export class Phases {
   readonly done: Phase[] = [];
@@ -38,11 +36,7 @@ export class Phases {
   ): Promise<Value> {
     const { name, serving } = phase;
     const startMs = Date.now();
-    const over = new AbortController();
-    const [value, waits] = await Promise.all([
-      work().finally(() => over.abort()),
-      timePuts(serving[0]?.url ?? "", over.signal),
-    ]);
+    const { value, waits } = await besidePuts(serving[0]?.url ?? "", work);
     const turns = serving.flatMap((one) => one.usage().filter(({ atMs }) => atMs > startMs));
     const peakOf = (of: "node" | "commands"): number =>
       this.#members
@@ -69,21 +63,16 @@ function textFromPhase({ name, seconds, waitMs, waitMs99, turnMs, peakBytes }: P
   return `${name}: ${seconds} s, ${waits}, peak ${Math.round(peakBytes / 1e6)} MB`;
 }
 
-function timePuts(url: string, signal: AbortSignal): Promise<readonly number[]> {
-  const put = { ...etcd.putRequestWire.empty(), key: bytesFromText("probe") };
-  return withClient(url, async (client) => {
-    const waits: number[] = [];
-    let sinceMs: number | undefined;
-    for (; !signal.aborted; await sleep(putEveryMs)) {
-      sinceMs ??= performance.now();
-      try {
-        await client.call(storeMethods.put, put);
-        waits.push(performance.now() - sinceMs);
-        sinceMs = undefined;
-      } catch (error) {
-        if (!(error instanceof GrpcError)) throw error;
-      }
-    }
-    return sinceMs === undefined ? waits : [...waits, performance.now() - sinceMs];
-  });
+/** The client has a process of its own, or the load's garbage collections would count as waits. */
+async function besidePuts<Value>(
+  url: string,
+  work: () => Promise<Value>,
+): Promise<{ readonly value: Value; readonly waits: readonly number[] }> {
+  const program = fileURLToPath(new URL("timed-puts-process.ts", import.meta.url));
+  const args = ["--no-memory-reducer", program, url];
+  const putting = promisify(execFile)(process.execPath, args, { maxBuffer: Infinity });
+  const { stdin, stdout } = putting.child;
+  await Promise.race([putting, once(defined(stdout, "the output is a pipe"), "data")]);
+  const [value, printed] = await Promise.all([work().finally(() => stdin?.end()), putting]);
+  return { value, waits: printed.stdout.trim().split(" ").map(Number) };
 }

@@ -14,6 +14,7 @@ describe("a cluster with many keys", () => {
       const phases = await runLargeStore({ ...options, say: () => undefined });
       const peakBytes = phases.at(-1)?.peakBytes ?? 0;
       assert.ok(peakBytes > 50e6 && peakBytes < 1024 ** 3, String(peakBytes));
+      for (const { name, waitMs } of phases) assert.ok(waitMs > 0, `${name}: no put was timed`);
     } finally {
       rmSync(directory, { recursive: true, force: true });
     }
