@@ -104,7 +104,8 @@ export function textFromRestored(made: RestoredCluster, { home, file }: RestoreO
     made.mergedShards.length === 0
       ? undefined
       : `it now holds the keys of all shards. Stop ${made.mergedShards.join(", ")}: ` +
-        "former shards still take writes. To spread the keys, add shards and run `shard balance`",
+        "former shards still take writes. " +
+        "To spread the keys, add shards with new homes and run `shard balance`",
     made.previous === undefined ? undefined : `the previous records are in ${made.previous}`,
     `its revisions go on after ${made.revision}`,
     made.signing,
