@@ -72,7 +72,7 @@ async function besidePuts<Value>(
   const args = ["--no-memory-reducer", program, url];
   const putting = promisify(execFile)(process.execPath, args, { maxBuffer: Infinity });
   const { stdin, stdout } = putting.child;
-  await Promise.race([putting, once(defined(stdout, "the output is a pipe"), "data")]);
+  await Promise.race([putting, once(defined(stdout ?? undefined, "the output is a pipe"), "data")]);
   const [value, printed] = await Promise.all([work().finally(() => stdin?.end()), putting]);
   return { value, waits: printed.stdout.trim().split(" ").map(Number) };
 }
