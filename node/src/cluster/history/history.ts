@@ -94,6 +94,15 @@ export class History {
     return this.logs.all.some(({ revertedTo }) => revertedTo > 0) || !!this.#nextToWork(mayGrow);
   }
 
+  /**
+   * Does the long part of `refusalOf` ahead, also for the parts of a height. Changes no result.
+   * @yields between batches of keys
+   */
+  *prepare(request: Partial<etcd.InternalRaftRequest>): Work<void> {
+    if (this.isEmpty) return;
+    yield* this.#leased.prepare(request.chainHeight?.parts ?? [request]);
+  }
+
   refusalOf(request: etcd.InternalRaftRequest): Refusal {
     if (this.isEmpty) return undefined;
     return this.#checkDeletions(request) ?? this.#leased.refusalOf(request);

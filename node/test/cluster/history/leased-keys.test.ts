@@ -4,6 +4,7 @@ import { describe, it } from "mocha";
 import { finish } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { historyLimits } from "#cluster/history";
+import { keysPerStep } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
 import { LeasedKeys } from "../../../src/cluster/history/leased-keys.ts";
 import { aDelete, aGrant, aPut, aTxn } from "../mvcc/a-cluster.ts";
@@ -35,9 +36,10 @@ class Model {
     keysMax,
   });
 
-  put({ keys, lease }) {
+  put({ keys, lease, isPrepared }) {
     const after = new Map([...this.leases, ...keys.map((key) => [key, lease])]);
     const request = aTxnOf(putsOf(keys, lease));
+    if (isPrepared === true) finish(this.limit.prepare([request]));
     const isRefused = this.limit.refusalOf(request) !== undefined;
     assert.equal(isRefused, isOver(after, this.logged));
     if (isRefused) return;
@@ -65,6 +67,33 @@ class Model {
     this.logged.add(prefix);
   }
 }
+
+/** Lease 7 has 1,000 logged keys and lease 8 has five, which nobody has counted yet. */
+function aRestarted() {
+  const cluster = new Logged();
+  for (const request of [aGrant(7), aGrant(8), enabling()]) cluster.tell(request);
+  const keys = Array.from({ length: 1005 }, (_, at) => `/p/${at}`);
+  cluster.tell(aTxnOf([...putsOf(keys.slice(5), 7n), ...putsOf(keys.slice(0, 5), 8n)]));
+  cluster.tell(leased("/q/a"));
+  cluster.save();
+  cluster.restart();
+  const { machine } = cluster;
+  const keysOf = machine.leases.keysOf.bind(machine.leases);
+  let reads = 0;
+  machine.leases.keysOf = (id, from) => keysOf(id, from).filter(() => ++reads > 0);
+  /** The most keys of leases that one step of the work reads. */
+  const readsMaxOf = (work) => {
+    let max = 0;
+    for (let isDone = false; !isDone; max = Math.max(max, reads)) {
+      reads = 0;
+      isDone = work.next().done;
+    }
+    return max;
+  };
+  return { machine, readsMaxOf };
+}
+
+const whole = (request) => ({ ...etcd.internalRaftRequestWire.empty(), ...request });
 
 describe("the logged keys of a lease", () => {
   it("HISTORY_LEASE_FULL: are no more than one deletion may have", () => {
@@ -96,6 +125,23 @@ describe("the logged keys of a lease", () => {
     assert.deepEqual([resent.kind, machine.revision], ["bulkBatch", revision + allowed.length]);
   });
 
+  it("are counted in steps when another prefix is logged", () => {
+    const { machine, readsMaxOf } = aRestarted();
+    const entry = { index: machine.appliedIndex + 1, request: whole(enabling("/q/")) };
+    assert.equal(readsMaxOf(machine.applyInSteps(entry)), keysPerStep);
+  });
+
+  it("are counted in steps ahead of a check, which then reads none", () => {
+    const request = whole(aTxnOf([...putsOf(["/p/y"], 7n), ...putsOf(["/p/z"], 8n)]));
+    const chainHeight = { parts: [{ txn: request.txn }] };
+    for (const prepared of [request, { chainHeight }]) {
+      const { machine, readsMaxOf } = aRestarted();
+      assert.equal(readsMaxOf(machine.history.prepare(prepared)), keysPerStep);
+      const check = { next: () => ({ done: true, value: machine.history.refusalOf(request) }) };
+      assert.equal(readsMaxOf(check), 0);
+    }
+  });
+
   it("are counted exactly, whatever was counted before", () => {
     const prefixes = ["/a/", "/b/", "/c/", "/d/"];
     const run = fc
@@ -105,6 +151,7 @@ describe("the logged keys of a lease", () => {
       kind: fc.constantFrom("put", "put", "put", "put", "delete", "enable", "enable", "revoke"),
       keys: run,
       lease: fc.constantFrom(0n, 1n, 1n, 1n, 2n),
+      isPrepared: fc.boolean(),
     });
     const property = fc.property(fc.array(step, { minLength: 30, maxLength: 50 }), (steps) => {
       const model = new Model();
