@@ -23,7 +23,14 @@ export interface ReplicatorParts {
     Partial<
       Pick<
         ClusterBackend,
-        "members" | "allocateIds" | "keepAlive" | "timeToLive" | "savedEntries" | "cleaned"
+        | "members"
+        | "allocateIds"
+        | "keepAlive"
+        | "timeToLive"
+        | "savedEntries"
+        | "cleaned"
+        | "pacing"
+        | "readAhead"
       >
     >;
   /** Resolves once the cluster has an identity. */
@@ -129,8 +136,8 @@ export class Parts {
     for (let steps = 1; ; steps++) {
       const step = work.next();
       if (step.done === true) return step.value;
-      if (steps % stepsPerTurn > 0) continue;
-      await this.given.timers.pause();
+      if (step.value === undefined && steps % stepsPerTurn > 0) continue;
+      await (step.value ?? this.given.timers.pause());
       check?.();
     }
   }

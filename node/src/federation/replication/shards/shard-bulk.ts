@@ -17,6 +17,7 @@ import {
 import { hasCode, userOf } from "../parts.ts";
 import type { Plan } from "./commit/attempt.ts";
 import type { Transactions } from "./commit/transactions.ts";
+import { ForwardedBatches } from "./forwarded-batches.ts";
 import type { ShardLinks } from "./shard-links.ts";
 
 export interface BulkWrite {
@@ -52,16 +53,20 @@ const callWire = message("pyralog.shards.BulkCall", {
 export class ShardBulk {
   readonly #links: ShardLinks;
   readonly #transactions: Transactions;
+  readonly #forwarded: ForwardedBatches;
   /** By client: the last batch that came through this node. */
   readonly #last = new Map<bigint, Last>();
 
   constructor(links: ShardLinks, transactions: Transactions) {
     this.#links = links;
     this.#transactions = transactions;
+    this.#forwarded = new ForwardedBatches(links.parts);
     links.handle("bulk", async (body) => {
       const { bulkBatch, isNextBatch, client, user } = callWire.decode(body, storedRules);
       if (bulkBatch === undefined) return markWire.encode(await this.#markHere(client));
-      const revision = await this.#writeHere({ bulkBatch, isNextBatch, forUser: user });
+      const revision = await this.#forwarded.receive(bulkBatch, () =>
+        this.#writeHere({ bulkBatch, isNextBatch, forUser: user }),
+      );
       return markWire.encode({ ...markWire.empty(), revision });
     });
   }
@@ -144,7 +149,9 @@ export class ShardBulk {
       if (owner === undefined) return this.#commit(sending);
       try {
         const body = callWire.encode({ bulkBatch, isNextBatch, client: 0n, user: userOf(header) });
-        const value = await links.call(owner, { topic: "bulk", body, endMs, isRepeatable: true });
+        const value = await this.#forwarded.send(() =>
+          links.call(owner, { topic: "bulk", body, endMs, isRepeatable: true }),
+        );
         return markWire.decode(value).revision;
       } catch (error) {
         // A client knows only the partitions of its own node's shard.

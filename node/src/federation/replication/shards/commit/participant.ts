@@ -1,8 +1,10 @@
 /** Serves coordinators on any member: waits for a part's locks, and reads its response. */
+import { embedded, etcd, message } from "@pyralog/chain/codec";
 import {
   commitCommandWire,
   commitResultWire,
   KeyLocks,
+  partKind,
   reservationEnded,
   type CommitResult,
   type Commits,
@@ -21,6 +23,11 @@ interface Locking {
   readonly part: PartBody;
 }
 
+/** Decodes only the batch of a `BulkPart`, without an object for each put. */
+const batchWire = message("pyralog.shards.BulkPartBatch", {
+  batch: embedded(1, etcd.packedBatchWire),
+});
+
 export class Participant {
   readonly #links: ShardLinks;
   /** Parts that have waited and are being proposed. Others would only be refused in the log. */
@@ -34,11 +41,18 @@ export class Participant {
   /** Returns an encoded `CommitResult`. @throws ClusterError */
   async serve(call: CommitCall): Promise<Uint8Array> {
     const command = commitCommandWire.decode(call.command, storedRules);
-    const result = await this.#apply(call, command.prepare ?? command.decide);
+    const locking = command.prepare ?? command.decide;
+    if (locking?.part.kind === partKind.bulkBatch) await this.#readAhead(locking.part);
+    const result = await this.#apply(call, locking);
     if (call.respond === undefined) return commitResultWire.encode(result);
     const { part = command.decide?.part, decision = result.decision } = call.respond;
     const response = part && decision && (await this.#respond(part, decision));
     return commitResultWire.encode({ ...result, ...response });
+  }
+
+  /** Only its coordinator paces such a batch: here it would wait with locks on other shards. */
+  async #readAhead({ body }: PartBody): Promise<void> {
+    await this.#links.parts.member.readAhead?.prepare(batchWire.decode(body, storedRules).batch);
   }
 
   async #apply(
