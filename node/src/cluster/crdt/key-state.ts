@@ -52,9 +52,10 @@ interface Side {
 
 /** An entry survives unless one side has seen it and no longer holds it. */
 export function merge(one: Side, other: Side): KeyState {
-  const [lefts, rights] = [one.state.entries, other.state.entries];
   // A new key needs no new arrays.
-  if (one.state === absent && !rights.some((entry) => hasSeen(one, entry))) return other.state;
+  const isNew = one.state === absent && !other.state.entries.some((entry) => hasSeen(one, entry));
+  if (isNew) return other.state;
+  const [lefts, rights] = [one.state.entries, other.state.entries];
   const entries: Entry[] = [];
   for (let [atLeft, atRight] = [0, 0]; ;) {
     const [left, right] = [lefts[atLeft], rights[atRight]];

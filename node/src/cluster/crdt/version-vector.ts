@@ -37,11 +37,10 @@ export function join(one: VersionVector, other: VersionVector): VersionVector {
 
 /** Validates a vector received from another cluster. */
 export function isVersionVector(vector: VersionVector): boolean {
-  return (
-    vector.length <= actorsMax &&
-    vector.every(
-      ({ actor, counter }, index) =>
-        actor > (vector[index - 1]?.actor ?? 0) && counter > 0 && counter <= counterMax,
-    )
-  );
+  let last = 0;
+  for (const { actor, counter } of vector) {
+    if (actor <= last || counter <= 0 || counter > counterMax) return false;
+    last = actor;
+  }
+  return vector.length <= actorsMax;
 }

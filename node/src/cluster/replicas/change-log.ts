@@ -77,6 +77,14 @@ export interface LoggedChange extends Cause, Change {
   readonly position: number;
 }
 
+interface NewState {
+  readonly key: string;
+  readonly state: KeyState;
+  readonly cause: Cause;
+  /** The state's encoding, if the caller has it. */
+  readonly encoded?: Uint8Array | undefined;
+}
+
 /** The digest and count of the existing keys in a range. */
 export interface RangeSummary {
   readonly range: KeyRange;
@@ -171,16 +179,12 @@ export class ChangeLog {
     return this.#stateIn(this.#versions.history(key)?.at(this.position));
   }
 
-  write(
-    replica: Replica,
-    change: { readonly key: string; readonly state: KeyState; readonly cause: Cause },
-  ): void {
-    const { key, state, cause } = change;
+  write(replica: Replica, { key, state, cause, encoded }: NewState): void {
     let { time } = cause;
     for (const entry of state.entries) time = Math.max(time, entry.time);
-    keyStateWire.write(stateWriter, state);
+    if (encoded === undefined) keyStateWire.write(stateWriter, state);
     const record: ChangeRecord = {
-      state: stateWriter.view(),
+      state: encoded ?? stateWriter.view(),
       actor: cause.actor,
       counter: cause.counter,
       source: cause.source,
@@ -288,7 +292,9 @@ export class ChangeLog {
   }
 
   #forget(replica: Replica | undefined, key: string): void {
-    this.#liveBytes -= newestOf(this.#versions.history(key))?.bytes ?? 0;
+    const newest = newestOf(this.#versions.history(key));
+    if (newest === undefined) return;
+    this.#liveBytes -= newest.bytes;
     const wasTombstone = this.#tombstones.delete(key);
     // A prefix that is being swept has stopped counting.
     if (wasTombstone && replica?.isTracked === true) replica.tombstones--;

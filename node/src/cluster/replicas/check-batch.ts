@@ -1,6 +1,6 @@
 /** Decodes a peer's batch and checks all of it, so that a refused batch changes nothing. */
 import { ok, refused, type Result, type Work } from "@pyralog/chain/base";
-import { CodecError, etcd } from "@pyralog/chain/codec";
+import { CodecError, etcd, type DecodeRules } from "@pyralog/chain/codec";
 import {
   isTombstone,
   isValueOf,
@@ -27,10 +27,17 @@ import type { Context } from "./context.ts";
 import { describePrefix, rangeFromBounds, type Replica } from "./replica.ts";
 import { recordsRevisions } from "./revisions.ts";
 
+export interface Received {
+  readonly key: string;
+  readonly state: KeyState;
+  /** The peer's bytes, if encoding the state would give the same. */
+  readonly encoded: Uint8Array | undefined;
+}
+
 /** A transaction, or a chunk of a repair. */
 export interface Part extends Stamp {
   readonly range: KeyRange;
-  readonly states: ReadonlyMap<string, KeyState>;
+  readonly states: ReadonlyMap<string, Received>;
 }
 
 export interface CheckedBatch {
@@ -41,6 +48,8 @@ export interface CheckedBatch {
 /** Upper bound on the store's overhead per key. */
 const keyOverheadBytes = 48;
 const revisionMax = 2 ** 52;
+/** Accepts only the bytes that encoding the result would give. */
+const canonical: Partial<DecodeRules> = { strict: true, unknown: "reject" };
 
 /** @yields between batches of keys */
 export function* checkBatch(
@@ -78,17 +87,26 @@ function* partOf(
 ): Work<Part | undefined> {
   const { actor, counter, time, range, changes } = given;
   if (time > timeMax || (counter > 0 && !isVersionVector([{ actor, counter }]))) return undefined;
-  const states = new Map<string, KeyState>();
+  const states = new Map<string, Received>();
   const isValid = (entry: Entry): boolean =>
     entry.time <= time && isValueOf(type, entry) && (!hasRevisions || hasValidRevisions(entry));
   for (const change of changes) {
-    const [key, state] = [nameFromSpan(spanOf(change.key)), decoded(change.state)];
-    if (state === undefined || !isInside(range, key) || !isWellFormed(state)) return undefined;
-    if (!state.entries.every(isValid)) return undefined;
-    states.set(key, hasRevisions ? state : withRevisions(state, undefined));
+    const received = receivedFrom(change, hasRevisions);
+    if (received === undefined || !isInside(range, received.key)) return undefined;
+    if (!received.state.entries.every(isValid)) return undefined;
+    states.set(received.key, received);
     if (states.size % keysPerStep === 0) yield;
   }
   return { actor, counter, time, range, states };
+}
+
+function receivedFrom(change: Change, hasRevisions: boolean): Received | undefined {
+  const exact = decoded(change.state, canonical);
+  const sent = exact ?? decoded(change.state);
+  if (sent === undefined || !isWellFormed(sent)) return undefined;
+  const key = nameFromSpan(spanOf(change.key));
+  const state = hasRevisions ? sent : withRevisions(sent, undefined);
+  return { key, state, encoded: state === exact ? change.state : undefined };
 }
 
 function hasValidRevisions({ revisions }: Entry): boolean {
@@ -97,9 +115,9 @@ function hasValidRevisions({ revisions }: Entry): boolean {
   return Math.min(create, mod, version) > 0 && Math.max(create, mod, version) <= revisionMax;
 }
 
-function decoded(encoded: Uint8Array): KeyState | undefined {
+function decoded(encoded: Uint8Array, rules?: Partial<DecodeRules>): KeyState | undefined {
   try {
-    return keyStateWire.decode(encoded);
+    return keyStateWire.decode(encoded, rules);
   } catch (error) {
     if (error instanceof CodecError) return undefined;
     throw error;
@@ -117,7 +135,7 @@ function checkGrowth(
     return undefined;
   const sizes = new Map<string, number>();
   for (const { states } of parts) {
-    for (const [key, state] of states) sizes.set(key, sizeOf(key, state));
+    for (const { key, state } of states.values()) sizes.set(key, sizeOf(key, state));
   }
   let growth = 0;
   for (const [key, size] of sizes) {
@@ -132,7 +150,7 @@ function checkGrowth(
 function growthMaxOf(parts: readonly Part[]): number {
   let growth = 0;
   for (const { states } of parts) {
-    states.forEach((state, key) => (growth += sizeOf(key, state) + keyOverheadBytes));
+    for (const { key, state } of states.values()) growth += sizeOf(key, state) + keyOverheadBytes;
   }
   return growth;
 }

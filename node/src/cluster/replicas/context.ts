@@ -106,8 +106,9 @@ export function show(
   }
   const put = { key: spanFromName(key), value: spanOf(value), lease: 0n };
   const bytesBefore = versions.bytes;
+  // A spread with further fields would take a slow path in V8.
   if (version === undefined) versions.put(key, put);
-  else versions.putCopy(key, { ...put, version, created });
+  else versions.putCopy(key, { key: put.key, value: put.value, lease: 0n, version, created });
   leases.attach(key, 0n);
   if (isMeasured(replica, key)) replica.bytes += versions.bytes - bytesBefore;
 }

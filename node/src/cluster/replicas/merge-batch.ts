@@ -22,7 +22,7 @@ import {
 } from "#cluster/crdt";
 import { ClusterError, keysPerStep } from "#cluster/mvcc";
 import type { Cause } from "./change-log.ts";
-import { checkBatch, type Part } from "./check-batch.ts";
+import { checkBatch, type Part, type Received } from "./check-batch.ts";
 import type { Batch, Merge } from "./commands.ts";
 import { commit, nextStamp, observe, show, type Context } from "./context.ts";
 import { hasStates, isActiveActive, mirrorSourceOf, type Link, type Replica } from "./replica.ts";
@@ -63,10 +63,8 @@ function isNext({ replica, link, command }: Incoming): boolean {
   return isInOrder && isAllowed && isCurrent && hasStates(replica);
 }
 
-interface Arrival {
-  readonly key: string;
-  readonly state: KeyState;
-  /** What the sender has seen besides the state's own context. */
+interface Origin {
+  /** What the sender has seen besides a state's own context. */
   readonly seen: VersionVector;
   readonly cause: Cause;
 }
@@ -89,10 +87,10 @@ class Merger {
 
   *transaction(part: Part): Work<void> {
     if (part.counter > 0 && covers(this.#replica.seen, part)) return;
-    const cause = this.#causeOf(part);
-    for (const [key, state] of part.states) {
+    const origin = { seen: [], cause: this.#causeOf(part) };
+    for (const received of part.states.values()) {
       if (++this.#count % keysPerStep === 0) yield;
-      this.#merge({ key, state, seen: [], cause });
+      this.#merge(received, origin);
     }
     observe(this.#replica, part);
     commit(this.#context);
@@ -102,20 +100,20 @@ class Merger {
     const { seen } = this.#command.batch;
     const { isFenced } = this.#replica;
     for (const part of parts) {
-      const cause = this.#causeOf(part);
-      const take = (key: string, state: KeyState): void =>
-        isFenced
-          ? this.#replace({ key, state, seen, cause })
-          : this.#merge({ key, state, seen, cause });
+      const origin = { seen, cause: this.#causeOf(part) };
+      const take = (received: Received): void =>
+        isFenced ? this.#replace(received, origin) : this.#merge(received, origin);
       // A key that the sender lacks although it has seen its writes was deleted there.
       for (const keys of this.#context.log.keysIn(part.range)) {
         if (seen.length === 0 && !isFenced) break;
-        for (const key of keys.filter((one) => !part.states.has(one))) take(key, absent);
+        for (const key of keys.filter((one) => !part.states.has(one))) {
+          take({ key, state: absent, encoded: undefined });
+        }
         yield;
       }
-      for (const [key, state] of part.states) {
+      for (const received of part.states.values()) {
         if (++this.#count % keysPerStep === 0) yield;
-        take(key, state);
+        take(received);
       }
       observe(this.#replica, part);
     }
@@ -140,24 +138,24 @@ class Merger {
     return { actor, counter, time, source: this.#command.peerActor };
   }
 
-  #merge(arrival: Arrival): void {
-    const { key, cause } = arrival;
+  #merge(received: Received, origin: Origin): void {
+    const { key } = received;
     const { seen } = this.#replica;
     const before = this.#context.log.stateOf(key) ?? absent;
-    const state = merge({ state: before, seen }, arrival);
-    const isKnown = (): boolean => dominates(join(before.context, seen), state.context);
+    const state = merge({ state: before, seen }, { state: received.state, seen: origin.seen });
     const isCollected = before === absent && isTombstone(state);
     const isSame =
       isSameEntries(before.entries, state.entries) &&
       isSameRevisions(before.entries, state.entries);
-    if ((isCollected || isSame) && isKnown()) return;
-    this.#context.log.write(this.#replica, { key, state, cause });
+    if ((isCollected || isSame) && dominates(join(before.context, seen), state.context)) return;
+    const encoded = state === received.state ? received.encoded : undefined;
+    this.#context.log.write(this.#replica, { key, state, cause: origin.cause, encoded });
     this.#show(key, { before, state });
     if (state.entries.length > 1) this.#concurrent(key, state);
   }
 
   /** A fenced copy adopts the sender's state, and reports its own lost writes as conflicts. */
-  #replace({ key, state, seen, cause }: Arrival): void {
+  #replace({ key, state }: Received, { seen, cause }: Origin): void {
     const { log, conflicts } = this.#context;
     const replica = this.#replica;
     const before = log.stateOf(key) ?? absent;
@@ -173,11 +171,7 @@ class Merger {
 
   #show(key: string, { before, state }: { before: KeyState; state: KeyState }): void {
     const replica = this.#replica;
-    const visible = (one: KeyState): readonly Entry[] => {
-      if (replica.type !== etcd.replicaType.lww || one.entries.length < 2) return one.entries;
-      return one.entries.filter((entry) => entry === winnerOf(one));
-    };
-    if (isSameEntries(visible(before), visible(state))) return;
+    if (isSameEntries(visibleOf(replica, before), visibleOf(replica, state))) return;
     const version = winnerOf(state)?.revisions?.version;
     show(this.#context, { replica, key, value: valueOf(replica.type, state), version });
     // A restored home gets its own writes back, at other revisions than the recorded ones.
@@ -248,4 +242,10 @@ class Merger {
     if (actor === own || actor === formerActor) return self.name;
     return links.find((link) => link.cursorActor === actor || link.actor === actor)?.name ?? "";
   }
+}
+
+function visibleOf({ type }: Replica, state: KeyState): readonly Entry[] {
+  if (type !== etcd.replicaType.lww || state.entries.length < 2) return state.entries;
+  const winner = winnerOf(state);
+  return state.entries.filter((entry) => entry === winner);
 }
