@@ -54,6 +54,8 @@ export function* readBatch(reading: Reading): Work<{ readonly batch: Batch; read
   let changes = log.after(Math.max(from.position, log.trimmed));
   for (let version; (version = changes.next().value) !== undefined;) {
     const { main, sub } = version;
+    // The rest of the log is other prefixes', and may be long.
+    if (main > replica.logged) break;
     if (sub === 0 && bytes >= replicaLimits.batchBytes)
       return cut({ position: main - 1, passed: 0 });
     if (bytes >= replicaLimits.batchBytes + replicaLimits.transactionBytesMax) {
