@@ -2,7 +2,7 @@
 import { bytesFromText, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { framed, GrpcClient } from "@pyralog/grpc";
-import { Client, messagesOf } from "../cluster/client.ts";
+import { Client } from "../cluster/client.ts";
 
 const value = new Uint8Array(100).fill(7);
 
@@ -16,6 +16,11 @@ const methods = {
     path: "/etcdserverpb.KV/Compact",
     request: etcd.compactionRequestWire,
     response: etcd.compactionResponseWire,
+  },
+  watch: {
+    path: "/etcdserverpb.Watch/Watch",
+    request: etcd.watchRequestWire,
+    response: etcd.watchResponseWire,
   },
 };
 
@@ -68,22 +73,19 @@ export class Endpoint {
   ): Promise<{ readonly arrived: Promise<ReadonlyMap<string, number>> }> {
     const range = { key: bytesFromText(prefix), rangeEnd: bytesFromText(`${prefix}~`) };
     const createRequest = { ...etcd.watchCreateRequestWire.empty(), ...range };
-    const stream = this.#load.open("/etcdserverpb.Watch/Watch");
-    stream.write(
-      framed(etcd.watchRequestWire.encode({ ...etcd.watchRequestWire.empty(), createRequest })),
-    );
-    const messages = messagesOf(stream);
-    await messages.next();
+    // Not through the load generator, whose 64 KiB window would limit the rate of events.
+    const request = { ...etcd.watchRequestWire.empty(), createRequest };
+    const responses = this.#calls.follow(methods.watch, request);
+    await responses.next();
     const collect = async (): Promise<ReadonlyMap<string, number>> => {
       const arrivedMs = new Map<string, number>();
-      for await (const message of messages) {
+      for await (const { events } of responses) {
         const nowMs = performance.now();
-        for (const { kv } of etcd.watchResponseWire.decode(message).events) {
+        for (const { kv } of events) {
           if (kv !== undefined) arrivedMs.set(textFromBytes(kv.key), nowMs);
         }
         if (arrivedMs.size >= count) break;
       }
-      stream.close();
       return arrivedMs;
     };
     return { arrived: collect() };

@@ -3,6 +3,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { bytesFromText, defined } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { DataNode, replicaMethods } from "@pyralog/sdk/data";
@@ -26,6 +27,7 @@ export interface OurPair extends Pair {
 
 export const prefixes = { "active-passive": "/passive/", "active-active": "/active/" } as const;
 const [basePort, etcdPort] = [35_656, 35_900];
+const [pollMs, calmPolls] = [100, 10];
 
 export async function startOurs(): Promise<OurPair> {
   const home = mkdtempSync(join(tmpdir(), "pyralog-bench-"));
@@ -36,6 +38,7 @@ export async function startOurs(): Promise<OurPair> {
   const [first, second] = [defined(nodes[0], "c0 runs"), defined(nodes[1], "c1 runs")];
   await share(first.etcd, "c1");
   await share(second.etcd, "c0");
+  await Promise.all([connected(first.etcd), connected(second.etcd)]);
   const [source, copy] = [new Endpoint(first.etcd), new Endpoint(second.etcd)];
   const order = (asked: OrderFor): Promise<unknown> => sendOrder(controlPath(home), asked);
   return {
@@ -60,6 +63,17 @@ async function share(address: string, peer: string): Promise<void> {
     const mode = name === "active-active" ? activeActive : activePassive;
     const request = { prefix: bytesFromText(prefix), mode, peers: [peer] };
     await node.call(replicaMethods.add, { ...etcd.replicaAddRequestWire.empty(), ...request });
+  }
+  node.close();
+}
+
+/** A new link repairs and then compares digests, which must not fall into a measured backlog. */
+async function connected(address: string): Promise<void> {
+  const node = new DataNode(address);
+  for (let calm = 0; calm < calmPolls; await sleep(pollMs)) {
+    const { replicas } = await node.call(replicaMethods.list, etcd.replicaListRequestWire.empty());
+    const peers = replicas.flatMap((replica) => replica.peers);
+    calm = peers.every(({ state }) => state === "streaming") ? calm + 1 : 0;
   }
   node.close();
 }
