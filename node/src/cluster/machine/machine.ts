@@ -134,6 +134,7 @@ export class KeyValueMachine {
       level,
       isExternal: this.#isExternal,
       wakeWatches: () => this.#watches.wakeAll(),
+      prepareCheck: (request: Partial<Request>) => this.history.prepare(request),
       hasHistory: () => !this.history.isEmpty,
     };
     this.replicas = new Replicas(host, storage);
@@ -360,6 +361,7 @@ export class KeyValueMachine {
   }
 
   *#answer(request: etcd.InternalRaftRequest): Work<Result<Answer, ClusterError>> {
+    if (!this.history.isEmpty) yield* this.history.prepare(request);
     const error = this.#refusalOf(request) ?? this.replicas.routes.checkLocal(request, "write");
     if (error !== undefined) return refused(error);
     const { replicaCommand } = request;

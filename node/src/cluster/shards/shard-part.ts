@@ -28,6 +28,8 @@ export interface ShardHost extends Host {
   /** The index of the entry that is being applied. */
   readonly appliedIndex: () => number;
   readonly logs: LogMoves;
+  /** Does the long part of `refusalOf` ahead, in steps. */
+  readonly prepareCheck: (request: Partial<etcd.InternalRaftRequest>) => Work<void>;
   /** The state of cross-cluster transactions. */
   readonly across: Pick<Host, "lockOf"> & {
     isVoting(id: bigint): boolean;

@@ -6,6 +6,8 @@ import { etcd } from "@pyralog/chain/codec";
 import { historyLimits } from "#cluster/history";
 import { keysPerStep } from "#cluster/mvcc";
 import { rangeOfPrefix } from "#cluster/replicas";
+import { bulkPartWire, partKind } from "#cluster/shards";
+import { txnPartWire } from "../../../src/cluster/shards/commit/txn-messages.ts";
 import { LeasedKeys } from "../../../src/cluster/history/leased-keys.ts";
 import { aDelete, aGrant, aPut, aTxn } from "../mvcc/a-cluster.ts";
 import { enabling, Logged } from "./a-log.ts";
@@ -139,6 +141,25 @@ describe("the logged keys of a lease", () => {
       assert.equal(readsMaxOf(machine.history.prepare(prepared)), keysPerStep);
       const check = { next: () => ({ done: true, value: machine.history.refusalOf(request) }) };
       assert.equal(readsMaxOf(check), 0);
+    }
+  });
+
+  it("are counted in steps for a put after a restart", () => {
+    const { machine, readsMaxOf } = aRestarted();
+    const entry = { index: machine.appliedIndex + 1, request: whole(leased("/p/z")) };
+    assert.equal(readsMaxOf(machine.applyInSteps(entry)), keysPerStep);
+  });
+
+  it("are counted in steps for a shard's vote", () => {
+    const puts = putsOf(["/p/z"], 7n);
+    const batch = { client: 1n, sequence: 1n, puts };
+    const pieces = [{ number: 0, branch: 0, operation: aTxnOf(puts).txn.success[0] }];
+    for (const part of [
+      { kind: partKind.bulkBatch, body: bulkPartWire.encode({ ...bulkPartWire.empty(), batch }) },
+      { kind: partKind.txn, body: txnPartWire.encode({ ...txnPartWire.empty(), pieces }) },
+    ]) {
+      const { machine, readsMaxOf } = aRestarted();
+      assert.equal(readsMaxOf(machine.shards.commits.open(part).vote()), keysPerStep);
     }
   });
 

@@ -46,13 +46,17 @@ export class BulkPart implements Part {
     return { reads: leaseLocksOf(request), writes: [...touchedKeys(request)] };
   }
 
-  /** Votes with this shard's mark. */
+  /**
+   * Votes with this shard's mark.
+   * @yields between its checks
+   */
   *vote(): Work<Result<Uint8Array, ClusterError>> {
     const { batch: bulkBatch } = this.#body;
     const { keyspace, refusalOf, replicas } = this.#host;
     const mark = this.#marks.get(bulkBatch.client);
     if (mark === undefined) return refused(new ClusterError("BULK_CLIENT_OLD"));
     if (mark.sequence >= bulkBatch.sequence) return ok(markWire.encode(mark));
+    yield* this.#host.prepareCheck({ bulkBatch });
     let error = refusalOf({ bulkBatch }) ?? replicas.routes.checkLocal({ bulkBatch }, "write");
     yield;
     for (const one of bulkBatch.puts) error ??= checkPut(keyspace, { ...noPut, ...one });

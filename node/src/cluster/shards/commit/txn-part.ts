@@ -71,6 +71,7 @@ export class TxnPart implements Part {
   *vote(): Work<Result<Uint8Array, ClusterError>> {
     const { keyspace } = this.host;
     const { versions } = keyspace;
+    if (this.host.hasHistory()) yield* this.host.prepareCheck({ txn: this.txn });
     const error = this.refusal();
     if (error !== undefined) return refused(error);
     const compares: TxnVote["compares"][number][] = [];
