@@ -325,6 +325,11 @@ export class KeyValueMachine {
     return { index, ...joinUnsaved([own, ...parts]) };
   }
 
+  /** Whether `clean` waits for a read that began before the compaction. */
+  get isCleaningPinned(): boolean {
+    return this.#versions.isCleaningPinned;
+  }
+
   /** Also while a shard move holds compacted versions. */
   get isClean(): boolean {
     const isKept = this.#versions.isClean || this.#versions.holdsCleaning();

@@ -129,6 +129,10 @@ export class Versions {
     return this.#cleaner.cleaned === this.#cleaner.compacted;
   }
 
+  get isCleaningPinned(): boolean {
+    return this.#cleaner.isPinned;
+  }
+
   /** The number of versions in the open revision. */
   get changes(): number {
     return this.#changes;

@@ -3,7 +3,7 @@
  * disk when an operator defragments. Each member does so on its own, without the log.
  */
 import { ClusterError } from "#cluster/mvcc";
-import type { Clock } from "#ports";
+import type { Clock, Timers } from "#ports";
 import type { GroupTable } from "#cluster/stores";
 import type { Checkpoints } from "../checkpoints.ts";
 import { clusterLimits } from "../limits.ts";
@@ -15,6 +15,7 @@ interface Parts {
   readonly table: GroupTable;
   readonly checkpoints: Checkpoints;
   readonly clock: Clock;
+  readonly timers: Timers;
   readonly pacing: Pacing;
   readonly freeBytes?: () => Promise<number>;
   readonly failed: (error: unknown) => void;
@@ -24,6 +25,8 @@ interface Parts {
 const spareBytes = 64 * 1024 * 1024;
 
 const cleanedPerStep = 100;
+/** A read may hold cleaning up for as long as its client takes. */
+const pinnedPollMs = 10;
 
 export class Reclaimer {
   readonly #parts: Parts;
@@ -89,7 +92,7 @@ export class Reclaimer {
   }
 
   async #clean(): Promise<void> {
-    const { checkpoints, clock, pacing, failed } = this.#parts;
+    const { state, checkpoints, clock, timers, pacing, failed } = this.#parts;
     for (let workedMs = 0; this.#isDue;) {
       // Yield first, so that responses to this turn's entries can pin the versions they read.
       await pacing.rest(this.#isUrgent ? 0 : workedMs);
@@ -100,6 +103,8 @@ export class Reclaimer {
       if (checkpoints.isBehind || pacing.hasClients) await checkpoints.idle();
       // The checkpoint counts as work, since it occupies the disk that the log's sync needs.
       workedMs = clock.monotonicMs() - startMs;
+      if (!state.machine.isCleaningPinned) continue;
+      await new Promise<void>((resolve) => timers.after(pinnedPollMs, resolve));
     }
   }
 

@@ -47,6 +47,12 @@ export class VersionCleaner {
     return pin;
   }
 
+  /** Whether cleaning waits for a read that began before the compaction. */
+  get isPinned(): boolean {
+    for (const pin of this.#pins) if (pin.compactRevision < this.compacted) return true;
+    return false;
+  }
+
   compact(revision: number): void {
     this.compacted = revision;
     this.#from = "";
@@ -60,7 +66,7 @@ export class VersionCleaner {
 
   clean(max: number): boolean {
     if (this.cleaned === this.compacted) return false;
-    for (const pin of this.#pins) if (pin.compactRevision < this.compacted) return true;
+    if (this.isPinned) return true;
     this.#cleaningFor = this.compacted;
     const { keys, pages } = this.#storage.index;
     const missesMax = pages.cache.misses + missesPerCleaning;
