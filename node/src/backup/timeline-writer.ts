@@ -240,6 +240,7 @@ export class TimelineWriter {
       if (source.state.applying !== undefined) continue;
       const step = work.next();
       if (step.done === true) return done(step.value);
+      if (step.value !== undefined) await step.value;
     }
   }
 

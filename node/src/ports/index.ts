@@ -81,6 +81,8 @@ export interface Table {
   /** Like `getSync` without its copy: the next call to any table may overwrite the result. */
   borrowSync?(key: Uint8Array): Uint8Array | undefined;
   get(key: Uint8Array): Promise<Uint8Array | undefined>;
+  /** Like `get` for each key, on one other thread. The values may share their memory. */
+  getMany?(keys: readonly Uint8Array[]): Promise<readonly (Uint8Array | undefined)[]>;
   /** Entries in byte order, from a snapshot taken at the first step. */
   scan(range: KeyRange): AsyncIterable<readonly [Uint8Array, Uint8Array]>;
   /** The same at once, for a range with a small limit. A cluster's table must have it. */

@@ -7,6 +7,7 @@ import { bytes, etcd, message, optional, repeated } from "@pyralog/chain/codec";
 import { checkRangeRequest, ClusterError, requestLimits, storedRules } from "#cluster/mvcc";
 import { answerInOrder } from "./answer-in-order.ts";
 import { refuse, type ClusterHandler } from "./cluster-handler.ts";
+import { prefetchReads } from "./prefetch-reads.ts";
 import { inSlices, type StreamCall } from "#api/grpc";
 
 type Call = StreamCall<etcd.BulkReads, etcd.BulkReadReplies>;
@@ -25,6 +26,7 @@ export function answerReads(handler: ClusterHandler, call: Call): Promise<void> 
       return asked;
     },
     answer: async ({ reads }) => {
+      await prefetchReads(handler, { requests: reads.map((range) => ({ range })), caller: call });
       const txn = txnOf(reads);
       const { replicator } = handler;
       const isElsewhere = replicator?.isUnified({ txn }) === true && replicator.isRemote({ txn });

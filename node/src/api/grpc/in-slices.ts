@@ -6,11 +6,15 @@ const sliceMs = 2;
 const youngMsMax = 10;
 /** Old reads that run concurrently; the others wait, since each builds its response in memory. */
 const oldRunningMax = 4;
+/** The same for young reads. Each runs only while those before it wait for the disk. */
+const youngRunningMax = 32;
 
 interface Job {
   /** Runs until `endMs`, and at least one step. Returns whether the work has finished. */
   readonly run: (endMs: number) => boolean;
   spentMs: number;
+  /** Set until the promise that its last step yielded has resolved. */
+  isWaiting: boolean;
 }
 
 const young: Job[] = [];
@@ -28,26 +32,41 @@ export function inSlices<Value>(
     const run = (endMs: number): boolean => {
       try {
         let step = caller.signal.aborted ? work.throw(caller.signal.reason) : work.next();
-        while (step.done !== true && performance.now() < endMs) step = work.next();
+        while (step.done !== true && step.value === undefined && performance.now() < endMs) {
+          step = work.next();
+        }
         if (step.done === true) resolve(step.value);
+        else waitFor(job, step.value);
         return step.done === true;
       } catch (error) {
         reject(error);
         return true;
       }
     };
-    young.push({ run, spentMs: 0 });
+    const job: Job = { run, spentMs: 0, isWaiting: false };
+    young.push(job);
+    waitFor(job, first.value);
+    schedule();
+  });
+}
+
+function waitFor(job: Job, awaited: Promise<void> | undefined): void {
+  if (awaited === undefined) return;
+  job.isWaiting = true;
+  void awaited.finally(() => {
+    job.isWaiting = false;
     schedule();
   });
 }
 
 function schedule(): void {
-  if (isScheduled || young.length + old.length === 0) return;
+  if (isScheduled) return;
+  if (firstReady(young, youngRunningMax) < 0 && firstReady(old, oldRunningMax) < 0) return;
   isScheduled = true;
   setImmediate(() => {
     isScheduled = false;
     runYoung(performance.now() + sliceMs);
-    const job = old.shift();
+    const job = takeReady(old, oldRunningMax);
     if (job?.run(performance.now() + sliceMs) === false) old.splice(oldRunningMax - 1, 0, job);
     schedule();
   });
@@ -55,11 +74,22 @@ function schedule(): void {
 
 function runYoung(endMs: number): void {
   for (let nowMs = performance.now(); nowMs < endMs; nowMs = performance.now()) {
-    const job = young.shift();
+    const job = takeReady(young, youngRunningMax);
     if (job === undefined) return;
     if (job.run(endMs)) continue;
     job.spentMs += performance.now() - nowMs;
     if (job.spentMs < youngMsMax) young.unshift(job);
     else old.push(job);
   }
+}
+
+function takeReady(queue: Job[], runningMax: number): Job | undefined {
+  const at = firstReady(queue, runningMax);
+  if (at < 0) return undefined;
+  return at === 0 ? queue.shift() : queue.splice(at, 1)[0];
+}
+
+function firstReady(queue: readonly Job[], runningMax: number): number {
+  const at = queue.findIndex(({ isWaiting }) => !isWaiting);
+  return at < runningMax ? at : -1;
 }

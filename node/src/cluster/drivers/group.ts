@@ -49,6 +49,7 @@ export interface GroupParts {
    */
   readonly apply: (entries: readonly Entry[]) => Promise<boolean> | undefined;
   readonly appliedIndex: () => number;
+  readonly appended: (entries: readonly Entry[]) => void;
   readonly applied: () => void;
   readonly syncs: SlowSyncs;
   readonly failed: (error: unknown) => void;
@@ -336,6 +337,7 @@ export class Group {
     // Committed entries were synced earlier, so they need not wait for the new ones.
     this.#busyTicks = 0;
     const waited = apply(ready.committedEntries);
+    this.#parts.appended(ready.entries);
     if (synced !== undefined) {
       const startMs = clock.monotonicMs();
       await synced;

@@ -65,7 +65,7 @@ class BlockLoader {
         this.#isLong = true;
         await this.#settle(store);
         await writeChanges(storage.takeIndex(), this.#parts);
-        isSorting ||= storage.cache.misses * versionsPerMissMin > storage.indexedVersions;
+        isSorting ||= storage.cache.reads * versionsPerMissMin > storage.indexedVersions;
       }
       await this.#pauseIfDue(store);
     }

@@ -52,7 +52,7 @@ import { StateExchange } from "./state-exchange.ts";
 const directory = "raft";
 
 export async function openMember(options: MemberOptions): Promise<ClusterMember> {
-  const table = await GroupTable.open(options.table);
+  const table = await GroupTable.open(options.table, options.clock);
   const membership = options.home && (await loadMembership(options.home, options.id));
   const founders = membership === undefined ? options.founders : [];
   const state = await SavedState.open({ ...options, table, founders });
@@ -121,7 +121,9 @@ export class ClusterMember implements ClusterBackend {
       this.levels.consider();
     };
     const stamp = createStamp({ ...options, state });
-    const parts = { ...options, memberId, raftLog, state, applied, syncs, groupOf, ask, stamp };
+    const appended: ReadAhead["appended"] = (entries) => this.readAhead.appended(entries);
+    const calls = { appended, applied, groupOf, ask, stamp };
+    const parts = { ...options, ...calls, memberId, raftLog, state, syncs };
     const upkeep = { ...parts, table, checkpoints, pacing: this.pacing };
     const first = new Group({
       ...parts,
@@ -270,13 +272,9 @@ export class ClusterMember implements ClusterBackend {
   }
 
   header(): ClusterHeader {
-    const { id } = this.#options;
     const { clusterId } = this.#state;
-    return {
-      clusterId,
-      memberId: BigInt(id),
-      raftTerm: BigInt(this.#group.summary.hardState.term),
-    };
+    const raftTerm = BigInt(this.#group.summary.hardState.term);
+    return { clusterId, memberId: BigInt(this.#options.id), raftTerm };
   }
 
   status(): ClusterStatus {

@@ -14,6 +14,7 @@ interface Parts extends Pick<
   GroupParts,
   "memberId" | "raftLog" | "timers" | "entropy" | "log" | "applied" | "syncs" | "stamp" | "failed"
 > {
+  readonly appended: GroupParts["appended"];
   readonly state: SavedState;
   readonly clock: Clock;
   readonly first: Group;

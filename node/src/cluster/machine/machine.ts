@@ -104,7 +104,7 @@ export class KeyValueMachine {
   #successor: KeyValueMachine | undefined;
 
   constructor({ committed, cacheBytes, external }: MachineOptions) {
-    const cache = new PageCache(cacheBytes);
+    const cache = new PageCache(cacheBytes, committed.prefetcher);
     const storage = { committed, cache, savesIndex: cacheBytes !== undefined };
     this.#versions = new Versions({ ...storage, keys: keyspaceKeys });
     this.#watches = new Watches(this.#versions);
@@ -246,9 +246,14 @@ export class KeyValueMachine {
   /** Caches the key's index page. Returns whether that took a read from the engine. */
   readAhead(key: string): boolean {
     const { cache } = this.#versions;
-    const { misses } = cache;
+    const { reads } = cache;
     this.#versions.history(key);
-    return cache.misses > misses;
+    return cache.reads > reads;
+  }
+
+  /** @yields while another thread reads the index pages that writes to the ranges begin with */
+  *prefetch(ranges: readonly KeyRange[]): Work<void> {
+    yield* this.#versions.storage.prefetch.pages(ranges);
   }
 
   /**
@@ -266,7 +271,7 @@ export class KeyValueMachine {
     while (this.#successor === undefined) {
       const step = work.next();
       if (step.done === true) return step.value;
-      yield;
+      yield step.value;
     }
     return yield* this.#successor.hashKv(revision);
   }

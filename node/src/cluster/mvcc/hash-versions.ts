@@ -47,11 +47,12 @@ function* sumAll(versions: Versions, hashRevision: number): Work<number | undefi
   const { compactRevision, purgedRevision } = versions;
   let [hash, bytes] = [0, 0];
   for (const block of versions.blocksUntil(hashRevision)) {
-    hash = (hash + sumOf(versions, { block, hashRevision })) >>> 0;
-    bytes += block.length;
-    if (bytes < bytesPerStep && !versions.cache.isPauseDue()) continue;
+    hash = (hash + sumOf(versions, { block: block.bytes, hashRevision })) >>> 0;
+    bytes += block.bytes.length;
+    const fetched = versions.storage.prefetch.blocksAfter(block);
+    if (fetched === undefined && bytes < bytesPerStep && !versions.cache.isPauseDue()) continue;
     bytes = 0;
-    yield;
+    yield fetched;
     if (compactRevision !== versions.compactRevision) return undefined;
     if (purgedRevision !== versions.purgedRevision) return undefined;
   }

@@ -92,7 +92,7 @@ export {
   type TableRange,
 } from "./table-keys.ts";
 export { decodeState, encodeState, gapEnd, type TableState } from "./table-state.ts";
-export { touchedKeys, writtenRanges } from "./touched-keys.ts";
+export { firstTouched, touchedKeys, writtenRanges } from "./touched-keys.ts";
 export { isReadOnly, transact } from "./transaction.ts";
 export type { CommittedValues } from "./version-blocks.ts";
 export { joined, joinUnsaved, nothingUnsaved, type UnsavedIndex } from "./version-index.ts";

@@ -7,6 +7,7 @@ import { etcd, Writer } from "@pyralog/chain/codec";
 import { requestLimits } from "./check-request.ts";
 import { ClusterError } from "./errors.ts";
 import { countOf, select, withoutValue, type CountedRead, type RangeRead } from "./read-range.ts";
+import type { Prefetch } from "./store/prefetch.ts";
 import { keysPerStep, type Versions } from "./versions.ts";
 
 export interface DeleteReply {
@@ -34,6 +35,11 @@ export type Reply =
 
 type Header = etcd.ResponseHeader | undefined;
 
+interface EncoderOptions {
+  readonly bytesMax?: number | undefined;
+  readonly prefetches?: boolean;
+}
+
 /** Field numbers of the codec's messages. */
 const fields = { kvs: 2, prevKvs: 3, responses: 3, replies: 2 } as const;
 const operationFields = { range: 1, put: 2, deleteRange: 3, txn: 4 } as const;
@@ -60,10 +66,13 @@ export class ReplyEncoder {
   readonly #versions: Versions;
   readonly #chunks: Uint8Array[] = [];
   readonly #bytesMax: number;
+  readonly #prefetch: Prefetch | undefined;
   #length = 0;
 
-  constructor(versions: Versions, bytesMax: number = requestLimits.responseBytesMax) {
-    this.#bytesMax = bytesMax;
+  /** With `prefetches`, a step may yield a promise. */
+  constructor(versions: Versions, { bytesMax, prefetches = false }: EncoderOptions = {}) {
+    this.#bytesMax = bytesMax ?? requestLimits.responseBytesMax;
+    this.#prefetch = prefetches ? versions.storage.prefetch : undefined;
     this.#versions = versions;
   }
 
@@ -148,16 +157,22 @@ export class ReplyEncoder {
     for (let isFirst = true; step.done !== true; step = selection.next(), isFirst = false) {
       if (!isFirst) yield;
       writer.clear();
+      let at = 0;
       for (const row of step.value) {
+        const fetched = this.#prefetch?.valuesFrom(step.value, at++);
+        if (fetched !== undefined) yield* this.#pause(fetched);
         writeRecord(this.#versions.encoded(row), { field, isKeyOnly: read.request.keysOnly });
-        if (writer.position < bytesPerStep) continue;
-        this.#add(writer.finish());
-        yield;
-        writer.clear();
+        if (writer.position >= bytesPerStep) yield* this.#pause(undefined);
       }
       if (writer.position > 0) this.#add(writer.finish());
     }
     return step.value;
+  }
+
+  *#pause(awaited: Promise<void> | undefined): Work<void> {
+    if (writer.position > 0) this.#add(writer.finish());
+    yield awaited;
+    writer.clear();
   }
 
   /** Begins a nested message; the returned function ends it, and fills its length in. */

@@ -1,12 +1,14 @@
 /**
  * Long reads. Each sees one revision while writes and compactions continue, and returns an encoded
- * response. The caller must run a read to its end, or throw into it.
+ * response. The caller must run a read to its end, or throw into it. A step may yield the promise
+ * of a prefetch, except in a write's response.
  */
 import { finish, latin1FromBytes, type Work } from "@pyralog/chain/base";
 import { Writer, type etcd, type Message } from "@pyralog/chain/codec";
+import { requestLimits } from "./check-request.ts";
 import { holdsBefore } from "./compare.ts";
 import { ClusterError } from "./errors.ts";
-import { isInside, keyRange, type KeyRange } from "./key-range.ts";
+import { isInside, isSingle, keyRange, type KeyRange } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
 import {
   checkRevision,
@@ -16,7 +18,7 @@ import {
   type CountedRead,
 } from "./read-range.ts";
 import { encodeOne, ReplyEncoder, type Reply } from "./replies.ts";
-import { touchedKeys } from "./touched-keys.ts";
+import { firstTouched, touchedKeys } from "./touched-keys.ts";
 import { transact } from "./transaction.ts";
 import { readPage, recordTag, type PageBounds, type RangePage } from "./store/read-page.ts";
 import type { Pin } from "./store/version-cleaner.ts";
@@ -25,6 +27,8 @@ import type { Versions } from "./versions.ts";
 /** @throws ClusterError from any of its steps */
 type Encoding = Work<Uint8Array>;
 type Header = etcd.ResponseHeader | undefined;
+
+const prefetchedValuesMax = 16;
 
 /**
  * The lazily built response to an applied write. Start reading it in the same turn of the event
@@ -61,7 +65,27 @@ export class SnapshotReads {
 
   /** Encodes a RangeResponse. */
   range(request: etcd.RangeRequest, header: Header): Encoding {
-    return this.deferred({ kind: "range", read: this.#readOf(request) })(header);
+    return this.#deferred({ kind: "range", read: this.#readOf(request) }, true)(header);
+  }
+
+  get isPrefetchDue(): boolean {
+    return this.#keyspace.versions.storage.prefetch.isDue;
+  }
+
+  /** @yields for the index pages that the requests begin with, and the values of single keys */
+  *prefetch(requests: readonly Partial<etcd.InternalRaftRequest>[]): Work<void> {
+    const { versions } = this.#keyspace;
+    const { prefetch } = versions.storage;
+    const ranges = firstTouched(requests, requestLimits.operationsMax);
+    yield* prefetch.pages(ranges);
+    if (this.#isClosed) return;
+    // Further values are fetched while the response is encoded.
+    const rows = ranges
+      .slice(0, prefetchedValuesMax)
+      .filter((range) => isSingle(range))
+      .flatMap(({ from }) => versions.history(from)?.rowBefore(versions.committed) ?? []);
+    const fetched = prefetch.values(rows);
+    if (fetched !== undefined) yield fetched;
   }
 
   /** Fast path for a plain read of one key at the current revision; undefined for other reads. */
@@ -77,7 +101,7 @@ export class SnapshotReads {
   /** Encodes a BulkReadReplies message. */
   ranges(requests: readonly etcd.RangeRequest[], header: Header): Encoding {
     const reads = requests.map((request) => this.#readOf(request));
-    return this.deferred({ kind: "reads", reads })(header);
+    return this.#deferred({ kind: "reads", reads }, true)(header);
   }
 
   /** A TxnResponse, for a transaction that writes nothing in either branch. */
@@ -111,11 +135,18 @@ export class SnapshotReads {
   }
 
   deferred(reply: Reply): (header: Header, bytesMax?: number) => Encoding {
+    return this.#deferred(reply, false);
+  }
+
+  #deferred(reply: Reply, prefetches: boolean): (header: Header, bytesMax?: number) => Encoding {
     const { versions } = this.#keyspace;
     const { compactRevision } = versions;
     const read = { compactRevision, ranges: () => rangesOf(reply) };
     return (header, bytesMax) =>
-      this.#pinned(new ReplyEncoder(versions, bytesMax).encode(reply, header), read);
+      this.#pinned(
+        new ReplyEncoder(versions, { bytesMax, prefetches }).encode(reply, header),
+        read,
+      );
   }
 
   /** Called when this machine is replaced and its table entries are dropped. */
@@ -133,7 +164,8 @@ export class SnapshotReads {
   *#txn(request: etcd.TxnRequest, header: Header): Encoding {
     const reply = yield* transact(this.#keyspace, request);
     if (reply.kind === "refused") throw reply.error;
-    return yield* new ReplyEncoder(this.#keyspace.versions).encode(reply.value, header);
+    const encoder = new ReplyEncoder(this.#keyspace.versions, { prefetches: true });
+    return yield* encoder.encode(reply.value, header);
   }
 
   *#pinned<Value>(
@@ -147,7 +179,7 @@ export class SnapshotReads {
         if (pin.purged.length > 0) assertKept(pin, read.ranges());
         const step = work.next();
         if (step.done === true) return step.value;
-        yield;
+        yield step.value;
       }
       throw new ClusterError("STATE_REPLACED");
     } finally {

@@ -23,6 +23,15 @@ export function* touchedKeys({
   if (txn !== undefined) yield* touchedByTxn(txn);
 }
 
+/** The first `max` ranges of `touchedKeys`. */
+export function firstTouched(requests: Iterable<Request>, max: number): readonly KeyRange[] {
+  const ranges: KeyRange[] = [];
+  for (const request of requests) {
+    for (const range of touchedKeys(request)) if (ranges.push(range) >= max) return ranges;
+  }
+  return ranges;
+}
+
 function* touchedByTxn({ compare, success, failure }: etcd.TxnRequest): Generator<KeyRange> {
   for (const compared of compare) yield rangeOf(compared);
   for (const operation of [...success, ...failure]) {

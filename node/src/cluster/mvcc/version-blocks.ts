@@ -39,6 +39,11 @@ export interface Block extends Place {
   readonly bytes: Uint8Array;
 }
 
+/** A block, and the list of the index that has it. */
+export interface ListedBlock extends Block {
+  readonly list: string;
+}
+
 /** The versions removed from a block since the last checkpoint. */
 interface Loss extends Place {
   readonly lost: Place[];
@@ -137,12 +142,13 @@ export class VersionBlocks {
    * Blocks may be added or removed between steps. They pass by the cache, which they would flush.
    * @yields the remaining versions of each block that starts at or before the revision
    */
-  *until(revision: number): Generator<Uint8Array, undefined> {
+  *until(revision: number): Generator<ListedBlock, undefined> {
     const { blocks } = this.#index;
     for (const list of [listed.blocks, listed.lateBlocks]) {
       let block = blocks.after(list, { main: 0, sub: 0 });
       for (; block !== undefined && block.main <= revision; block = blocks.after(list, block)) {
-        yield this.#remaining(block, this.#inMemory(block) ?? this.#stored(block));
+        const bytes = this.#remaining(block, this.#inMemory(block) ?? this.#stored(block));
+        yield { list, main: block.main, sub: block.sub, bytes };
       }
     }
   }
@@ -152,6 +158,11 @@ export class VersionBlocks {
     const { blocks } = this.#index;
     let block = blocks.after(listed.lateBlocks, { main: revision, sub: -1 });
     for (; block; block = blocks.after(listed.lateBlocks, block)) yield this.#block(block);
+  }
+
+  /** The block's key in the engine, if a read would go there. */
+  uncachedKey(place: Place): Uint8Array | undefined {
+    return this.#inMemory(place) === undefined ? versionKey(place, this.#prefix) : undefined;
   }
 
   keyOf(row: Row): string {
@@ -337,7 +348,7 @@ export class VersionBlocks {
   }
 
   #stored(place: Place): Uint8Array {
-    this.#cache.misses++;
+    this.#cache.reads++;
     const bytes = this.#committed.getSync(versionKey(place, this.#prefix));
     return defined(bytes, "the engine has what the index names");
   }
@@ -345,7 +356,7 @@ export class VersionBlocks {
   /** Valid until the engine's next read. */
   #borrow(place: Place): Uint8Array {
     if (this.#committed.borrowSync === undefined) return this.#stored(place);
-    this.#cache.misses++;
+    this.#cache.reads++;
     const bytes = this.#committed.borrowSync(versionKey(place, this.#prefix));
     return defined(bytes, "the engine has what the index names");
   }

@@ -3,6 +3,7 @@ import type { Work } from "@pyralog/chain/base";
 import type { TableWrite } from "#ports";
 import { nameFromSpan } from "./key-range.ts";
 import { isLate, LateVersions } from "./store/late-versions.ts";
+import { Prefetch } from "./store/prefetch.ts";
 import type { Entry } from "./pages/leaf.ts";
 import type { PageCache } from "./pages/page-cache.ts";
 import type { CommittedValues, Unsaved } from "./pages/page-store.ts";
@@ -32,6 +33,7 @@ export class VersionStorage {
   readonly index: VersionIndex;
   readonly blocks: VersionBlocks;
   readonly late: LateVersions;
+  readonly prefetch: Prefetch;
   readonly keys: StoreKeys;
   readonly savesIndex: boolean;
   removedBytes = 0;
@@ -49,6 +51,8 @@ export class VersionStorage {
     this.index = new VersionIndex({ cache, committed, prefix: keys.index });
     this.blocks = new VersionBlocks({ committed, prefix: keys.store, index: this.index });
     this.late = new LateVersions(this.index.blocks);
+    const { index, blocks } = this;
+    this.prefetch = new Prefetch({ prefetcher: committed.prefetcher, index, blocks });
   }
 
   open(state: TableState): void {

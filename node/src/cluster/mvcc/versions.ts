@@ -12,6 +12,7 @@ import type { Entry } from "./pages/leaf.ts";
 import type { PageCache } from "./pages/page-cache.ts";
 import type { StoredRecord } from "./stored-record.ts";
 import type { RevisionGap, TableState } from "./table-state.ts";
+import type { ListedBlock } from "./version-blocks.ts";
 import { VersionCleaner, type Pin } from "./store/version-cleaner.ts";
 import { lateArrivals, versionsSince } from "./store/version-log.ts";
 import {
@@ -199,7 +200,7 @@ export class Versions {
   }
 
   /** The stored blocks, which contain compacted versions until the store is clean. */
-  blocksUntil(revision: number): Iterable<Uint8Array> {
+  blocksUntil(revision: number): Iterable<ListedBlock> {
     return this.storage.blocks.until(revision);
   }
 

@@ -3,11 +3,16 @@
  * in a single batch, so a crash leaves one of the two intact.
  */
 import { concatBytes, defined } from "@pyralog/chain/base";
-import type { KeyRange, Table, TableWrite } from "#ports";
+import type { Clock, KeyRange, Table, TableWrite } from "#ports";
+import { Prefetched } from "./prefetched.ts";
 
 type TableEntry = readonly [key: Uint8Array, value: Uint8Array];
 
 type Range = Readonly<Record<"from" | "to", Uint8Array>>;
+
+export interface TableReader extends Required<Pick<Table, "getSync" | "borrowSync" | "scanSync">> {
+  readonly prefetcher: Readonly<Pick<Prefetched, "isDue" | "slowReads" | "has" | "fetch">>;
+}
 
 /** A state that is being written and is not active yet. */
 export interface Staged {
@@ -23,35 +28,43 @@ const deletionsPerBatch = 1_000;
 
 export class GroupTable {
   readonly #table: Table;
+  readonly #prefetched: Prefetched;
   #prefix: Uint8Array;
   /** Sees each error of a read, before it is thrown. */
   readFailed: ((error: unknown) => void) | undefined;
 
-  static async open(table: Table): Promise<GroupTable> {
+  /** With a clock, its readers ask for prefetching while the disk is slow. */
+  static async open(table: Table, clock?: Clock): Promise<GroupTable> {
     const present = await table.get(presentKey);
-    const opened = new GroupTable(table, present ?? prefixOf(1));
+    const opened = new GroupTable(table, { prefix: present ?? prefixOf(1), clock });
     await opened.removeOthers();
     return opened;
   }
 
-  private constructor(table: Table, prefix: Uint8Array) {
+  private constructor(table: Table, given: { prefix: Uint8Array; clock: Clock | undefined }) {
     this.#table = table;
-    this.#prefix = prefix;
+    this.#prefetched = new Prefetched(table, given.clock);
+    this.#prefix = given.prefix;
   }
 
   /** Keeps reading the currently active generation, even after it is replaced. */
-  reader(): Required<Pick<Table, "getSync" | "borrowSync" | "scanSync">> {
-    const [table, prefix] = [this.#table, this.#prefix];
-    const getSync = this.#observed((key: Uint8Array) => table.getSync(concatBytes([prefix, key])));
+  reader(): TableReader {
+    const [table, prefix, prefetched] = [this.#table, this.#prefix, this.#prefetched];
+    const getSync = this.#observed((key: Uint8Array) => {
+      const whole = concatBytes([prefix, key]);
+      return prefetched.borrow(whole)?.slice() ?? prefetched.timed(() => table.getSync(whole));
+    });
+    const borrow = this.#observed((key: Uint8Array) => {
+      const whole = concatBytes([prefix, key]);
+      return prefetched.borrow(whole) ?? prefetched.timed(() => table.borrowSync?.(whole));
+    });
     const scanSync = this.#observed(({ from, to, ...rest }: KeyRange): readonly TableEntry[] => {
       const range = rangeOf(prefix, { from, to: defined(to, "the range has an end") });
       const entries = defined(table.scanSync?.({ ...rest, ...range }), "the engine scans at once");
       return entries.map(([key, value]) => [key.subarray(generationBytes), value]);
     });
-    if (table.borrowSync === undefined) return { getSync, scanSync, borrowSync: getSync };
-    const borrow = (key: Uint8Array): Uint8Array | undefined =>
-      table.borrowSync?.(concatBytes([prefix, key]));
-    return { getSync, scanSync, borrowSync: this.#observed(borrow) };
+    const borrowSync = table.borrowSync === undefined ? getSync : borrow;
+    return { getSync, scanSync, borrowSync, prefetcher: prefetcherOf(prefetched, prefix) };
   }
 
   #observed<Asked, Found>(read: (asked: Asked) => Found): (asked: Asked) => Found {
@@ -79,7 +92,15 @@ export class GroupTable {
 
   /** Atomic and synced. */
   write(batch: readonly TableWrite[]): Promise<void> {
-    return this.#table.write(prefixed(this.#prefix, batch));
+    return this.#write(prefixed(this.#prefix, batch));
+  }
+
+  async #write(batch: readonly TableWrite[]): Promise<void> {
+    try {
+      await this.#table.write(batch);
+    } finally {
+      this.#prefetched.forget(batch);
+    }
   }
 
   /** Deletes a range, in several batches. */
@@ -119,11 +140,24 @@ export class GroupTable {
     for await (const [key] of this.#table.scan(range)) {
       batch.push({ key });
       if (batch.length < deletionsPerBatch) continue;
-      await this.#table.write(batch);
+      await this.#write(batch);
       batch = [];
     }
-    if (batch.length > 0) await this.#table.write(batch);
+    if (batch.length > 0) await this.#write(batch);
   }
+}
+
+function prefetcherOf(prefetched: Prefetched, prefix: Uint8Array): TableReader["prefetcher"] {
+  return {
+    get isDue() {
+      return prefetched.isDue;
+    },
+    get slowReads() {
+      return prefetched.slowReads;
+    },
+    has: (key) => prefetched.has(concatBytes([prefix, key])),
+    fetch: (keys) => prefetched.fetch(keys.map((key) => concatBytes([prefix, key]))),
+  };
 }
 
 function prefixed(prefix: Uint8Array, batch: readonly TableWrite[]): readonly TableWrite[] {

@@ -69,6 +69,7 @@ export class RocksTable implements Table {
   #flushed: Promise<void> = Promise.resolve();
   readonly #writeBack: WriteBack;
   readonly #heldFiles: HeldFiles | undefined;
+  readonly #reading = new Set<Promise<unknown>>();
   #defragmentations = 0;
   #isClosed = false;
   #failure: PortError | undefined;
@@ -141,6 +142,19 @@ export class RocksTable implements Table {
       return value === undefined ? undefined : plain(value);
     } catch (error) {
       throw this.#portError(error);
+    }
+  }
+
+  async getMany(keys: readonly Uint8Array[]): Promise<readonly (Uint8Array | undefined)[]> {
+    this.#assertOpen();
+    const reading = (async () => this.#database.getManyBinary([...keys]))();
+    this.#reading.add(reading);
+    try {
+      return (await reading).map((value) => value && plain(value));
+    } catch (error) {
+      throw this.#portError(error);
+    } finally {
+      this.#reading.delete(reading);
     }
   }
 
@@ -274,6 +288,7 @@ export class RocksTable implements Table {
     this.#isClosed = true;
     await this.#lastWritten;
     await this.#flushed;
+    await Promise.allSettled(this.#reading);
     await this.#writeBack.close();
     await this.#heldFiles?.close();
     try {

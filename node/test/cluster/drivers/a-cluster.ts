@@ -26,6 +26,10 @@ export class ACluster {
   cacheBytes: number | undefined;
   /** Applies to the members that start afterwards. */
   tableWriteMs = 0;
+  /** How long each read of a table takes. A synchronous one moves its member's clock. */
+  tableReadMs = 0;
+  /** By member: the time that its synchronous reads have taken. */
+  readonly blockedMs = new Map<string, number>();
   /** By member: writes to its table wait for this promise. */
   readonly tableStalls = new Map<string, Promise<void>>();
   /** While one is set, every such call to a table fails with it. */
@@ -53,6 +57,10 @@ export class ACluster {
     const ports = this.world.boot(name);
     const member = await openMember({
       ...ports,
+      clock: {
+        now: () => ports.clock.now(),
+        monotonicMs: () => ports.clock.monotonicMs() + (this.blockedMs.get(name) ?? 0),
+      },
       id: memberIdOf(name),
       nodeSecret: bytesFromText(`secret of ${name}`),
       releaseLevel,
@@ -82,7 +90,14 @@ export class ACluster {
     const [write, getSync] = [table.write.bind(table), table.getSync.bind(table)];
     table.getSync = (key) => {
       if (this.tableErrors.read !== undefined) throw this.tableErrors.read;
+      this.blockedMs.set(name, (this.blockedMs.get(name) ?? 0) + this.tableReadMs);
       return getSync(key);
+    };
+    table.getMany = async (keys) => {
+      if (this.tableErrors.read !== undefined) throw this.tableErrors.read;
+      const values = keys.map((key) => getSync(key));
+      await this.sleep(this.tableReadMs);
+      return values;
     };
     table.write = (batch) => {
       if (this.tableErrors.write !== undefined) return Promise.reject(this.tableErrors.write);

@@ -45,6 +45,32 @@ describe("a group's table in RocksDB", () => {
   });
 });
 
+describe("reading many entries on another thread", () => {
+  it("gives each key's value in order, and ends before the table closes", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));
+    const table = await openTable(join(directory, "data.db"));
+    try {
+      const writes = [0, 1, 3000, 100_000].map((length, at) => ({
+        key: Uint8Array.of(9 - at),
+        value: prng.bytes(length),
+      }));
+      await table.write(writes);
+      const keys = [...writes.map(({ key }) => key), Uint8Array.of(1)];
+      const values = [...writes.map(({ value }) => value), undefined];
+      assert.deepEqual(await table.getMany(keys), values);
+      await table.defragment();
+      assert.deepEqual(await table.getMany(keys.slice(2, 3)), values.slice(2, 3));
+      const reading = table.getMany(keys);
+      await table.close();
+      assert.deepEqual(await reading, values);
+      await assert.rejects(table.getMany(keys), { code: "CLOSED" });
+    } finally {
+      await table.close();
+      rmSync(directory, { recursive: true });
+    }
+  });
+});
+
 /** Writes 300 KB to a buffer of 1 MB, and counts the sorted files before it is closed. */
 async function filesAfter(batches: number): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));

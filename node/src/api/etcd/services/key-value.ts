@@ -13,6 +13,7 @@ import {
 import { refuse, type ClusterHandler } from "../cluster-handler.ts";
 import { inSlices, unary, type Caller, type Methods } from "#api/grpc";
 import { etcdLimits } from "../limits.ts";
+import { prefetchReads } from "../prefetch-reads.ts";
 import { ReadTurns } from "../read-turns.ts";
 
 export function keyValueMethods(handler: ClusterHandler): Methods {
@@ -83,7 +84,7 @@ async function range(
     const [{ reads }, header] = [handler.backend.machine, handler.header()];
     return reads.single(request, header) ?? inSlices(reads.range(request, header), caller);
   };
-  return read(handler, { request: { range: request }, caller, turns, readHere });
+  return readPrefetched(handler, { request: { range: request }, caller, turns, readHere });
 }
 
 /** A read-only transaction does not go through the log. */
@@ -100,11 +101,16 @@ async function transact(
   if (!isSerializable(request)) await handler.readBarrier({ txn: request });
   const readHere = (): Promise<Uint8Array> =>
     inSlices(handler.backend.machine.reads.txn(request, handler.header()), caller);
-  return read(handler, { request: { txn: request }, caller, turns, readHere });
+  return readPrefetched(handler, { request: { txn: request }, caller, turns, readHere });
 }
 
 interface Read extends Asked<Parameters<ClusterHandler["readRemote"]>[0]> {
   readonly readHere: () => Uint8Array | Promise<Uint8Array>;
+}
+
+function readPrefetched(handler: ClusterHandler, asked: Read): Uint8Array | Promise<Uint8Array> {
+  const fetched = prefetchReads(handler, { requests: [asked.request], caller: asked.caller });
+  return fetched === undefined ? read(handler, asked) : fetched.then(() => read(handler, asked));
 }
 
 /** Reads the keys where they are served. That is decided in the turn in which `readHere` begins. */

@@ -1,10 +1,12 @@
 /**
  * Brings a bulk batch's index pages into every member's cache before the batch is proposed. Other
  * writes pass these reads, whereas they would wait for the same reads within the batch's entry.
+ * On a slow disk, the pages of a short entry are fetched while the log is synced.
  */
-import { bytesFromLatin1, latin1FromBytes } from "@pyralog/chain/base";
+import { bytesFromLatin1, defined, finish, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
-import { nameFromSpan } from "#cluster/mvcc";
+import { decodeLogEntry, firstTouched, nameFromSpan, type KeyRange } from "#cluster/mvcc";
+import { entryType, type Entry } from "#cluster/raft";
 import type { Clock, Log, Timers } from "#ports";
 import type { Asked } from "../peer-requests.ts";
 import type { SavedState } from "../saved-state.ts";
@@ -24,6 +26,9 @@ interface Parts {
 const readsPerTurn = 16;
 /** More pages than this share of the cache would be evicted before their use. */
 const cacheShare = 1 / 4;
+/** A longer entry is not worth decoding twice. */
+const entryBytesMax = 8 * 1024;
+const appendedKeysMax = 128;
 
 export class ReadAhead {
   readonly #parts: Parts;
@@ -63,27 +68,58 @@ export class ReadAhead {
     );
   }
 
+  /** Call with the entries that a log takes. Nothing waits for this. */
+  appended(entries: readonly Entry[]): void {
+    if (entries.length === 0 || !this.#parts.state.machine.reads.isPrefetchDue) return;
+    const fetch = async (): Promise<boolean> =>
+      await this.#fetch(firstTouched(shortRequestsOf(entries), appendedKeysMax));
+    fetch().catch((error: unknown) => this.#failed(error));
+  }
+
   close(): void {
     this.#isClosed = true;
   }
 
   /** Returns one key for each page that it had to read. */
-  async #read(keys: Iterable<string>, endMs: number): Promise<readonly string[]> {
-    const { state, timers, clock, log } = this.#parts;
+  async #read(keys: readonly string[], endMs: number): Promise<readonly string[]> {
+    const { state, timers, clock } = this.#parts;
     const { bytesMax, pageBytes } = state.machine.storage.cache;
     const uncached: string[] = [];
     try {
-      for (const key of keys) {
+      for (let at = 0; at < keys.length; at++) {
         if (this.#isClosed || uncached.length * pageBytes >= bytesMax * cacheShare) break;
-        if (!state.machine.readAhead(key) || uncached.push(key) % readsPerTurn > 0) continue;
-        await timers.pause();
+        if (state.machine.reads.isPrefetchDue) {
+          const next = keys.slice(at, at + readsPerTurn);
+          at += next.length - 1;
+          if (!(await this.#fetch(next.map((from) => ({ from, to: `${from}\0` }))))) continue;
+          uncached.push(...next);
+        } else {
+          const key = defined(keys[at], "the index is within the keys");
+          if (!state.machine.readAhead(key) || uncached.push(key) % readsPerTurn > 0) continue;
+          await timers.pause();
+        }
         if (clock.monotonicMs() >= endMs) break;
       }
     } catch (error) {
-      // Applying the batch makes the same read, and deals with its failure.
-      log.write("warn", "reading ahead of a batch failed", { err: error });
+      this.#failed(error);
     }
     return uncached;
+  }
+
+  /** Returns whether any page had to be fetched. */
+  async #fetch(ranges: readonly KeyRange[]): Promise<boolean> {
+    let isCold = false;
+    for (const fetched of this.#parts.state.machine.prefetch(ranges)) {
+      await fetched;
+      isCold = true;
+      if (this.#isClosed) break;
+    }
+    return isCold;
+  }
+
+  /** Applying the entry makes the same read, and deals with its failure. */
+  #failed(error: unknown): void {
+    this.#parts.log.write("warn", "reading ahead of a batch failed", { err: error });
   }
 
   async #askOthers(names: readonly string[], endMs: number): Promise<void> {
@@ -104,6 +140,14 @@ export class ReadAhead {
   }
 }
 
-function* keysOf(batch: etcd.PackedBatch): Generator<string, undefined> {
-  for (let put = 0; put < batch.count; put++) yield nameFromSpan(batch.key(put));
+function keysOf(batch: etcd.PackedBatch): readonly string[] {
+  return Array.from({ length: batch.count }, (_, put) => nameFromSpan(batch.key(put)));
+}
+
+/** @yields the requests of the first short entries */
+function* shortRequestsOf(entries: readonly Entry[]): Generator<etcd.InternalRaftRequest> {
+  for (const { type, data } of entries.slice(0, appendedKeysMax)) {
+    const isShort = data.length > 0 && data.length <= entryBytesMax;
+    if (type === entryType.normal && isShort) yield finish(decodeLogEntry(data));
+  }
 }

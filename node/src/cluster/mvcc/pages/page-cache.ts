@@ -67,22 +67,29 @@ export class PageCache {
   /** Pages that are being saved. */
   savingBytes = 0;
   /** Reads from the engine so far. */
-  misses = 0;
+  reads = 0;
   /** Pages evicted so far. */
   evictions = 0;
+  readonly #engine: { readonly slowReads: number } | undefined;
   #pausedAt = 0;
   #offers = 0;
   readonly #pages = new Queue();
   readonly #blocks = new Queue();
 
-  constructor(bytesMax: number = cacheBytesDefault) {
+  constructor(bytesMax: number = cacheBytesDefault, engine?: { readonly slowReads: number }) {
     this.bytesMax = bytesMax;
+    this.#engine = engine;
     const share = Math.floor(bytesMax / pagesMin);
     this.pageBytes = Math.max(pageBytesMin, Math.min(pageBytesMax, share));
   }
 
   get bytes(): number {
     return this.#pages.bytes + this.#blocks.bytes + this.dirtyBytes + this.savingBytes;
+  }
+
+  /** The measure by which long work yields: `reads`, with a slow one counted as many. */
+  get misses(): number {
+    return this.reads + missesPerPause * (this.#engine?.slowReads ?? 0);
   }
 
   /** Whether changed pages take so much of the budget that they should be saved. */

@@ -10,9 +10,21 @@ import { Leaf } from "./leaf.ts";
 import type { PageCache } from "./page-cache.ts";
 import { pageKinds, type Page, type Taken } from "./page.ts";
 
-/** The engine's last checkpoint. */
-/** A machine that saves secondary indexes needs `scanSync`. */
-export type CommittedValues = Pick<Table, "getSync" | "borrowSync" | "scanSync">;
+/** The engine's last checkpoint. A machine that saves secondary indexes needs `scanSync`. */
+export interface CommittedValues extends Pick<Table, "getSync" | "borrowSync" | "scanSync"> {
+  readonly prefetcher?: Prefetcher;
+}
+
+/** Reads entries on another thread, and keeps them for the synchronous reads that follow. */
+export interface Prefetcher {
+  /** Whether reads have lately waited for the disk. */
+  readonly isDue: boolean;
+  /** The synchronous reads so far that did. */
+  readonly slowReads: number;
+  has(key: Uint8Array): boolean;
+  /** Never rejects, and may keep none of them. */
+  fetch(keys: readonly Uint8Array[]): Promise<void>;
+}
 
 export interface Unsaved {
   /** Generated lazily and iterable once. */
@@ -64,6 +76,11 @@ export class PageStore {
     const page = this.#pages.get(id);
     if (page !== undefined) page.isUsed = true;
     return page;
+  }
+
+  /** The page's key in the engine, if `get` would read it from there. */
+  uncachedKey(id: number): Uint8Array | undefined {
+    return id === 0 || this.#pages.has(id) ? undefined : pageKey(this.#prefix, id);
   }
 
   /** Call before changing a page, and then store its id in its parent. Also takes new pages. */
@@ -170,7 +187,7 @@ export class PageStore {
     page.countedBytes = page.memoryBytes;
     this.#pages.set(id, page);
     this.cache.add(page);
-    this.cache.misses++;
+    this.cache.reads++;
     return page;
   }
 }

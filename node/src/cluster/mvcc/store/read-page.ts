@@ -41,10 +41,12 @@ export function* readPage(
   let lastKey = emptyBytes;
   let step = selection.next();
   for (; step.done !== true; step = selection.next()) {
-    for (const row of step.value) {
+    for (const [at, row] of step.value.entries()) {
       isCut = writer.position >= bytesMax;
       if (isCut) break;
       if (seen++ < skip) continue;
+      const fetched = versions.storage.prefetch.valuesFrom(step.value, at);
+      if (fetched !== undefined) yield fetched;
       writer.uint32(recordTag);
       writer.bytes(encoded(versions, { row, isKeyOnly: read.request.keysOnly }));
       [last, length] = [row, length + 1];
