@@ -27,7 +27,7 @@ export const replicaLimits = Object.freeze({
   /** Keys or states of a dropped copy, and tombstones, that one entry deletes. */
   sweptKeysMax: 4096,
   /** A batch ends after the transaction that fills it. The garbage collector copies larger ones. */
-  batchBytes: 128 * 1024,
+  batchBytes: 32 * 1024,
   /** A larger transaction, such as the deletion of a long range, arrives in parts. */
   transactionBytesMax: 4 * mebibyte,
   /** The largest response to a forwarded request. */

@@ -122,7 +122,7 @@ export class Repair {
 function takeProbe(open: RangeSummary[]): readonly RangeSummary[] {
   const taken: RangeSummary[] = [];
   for (let bytes = 0; taken.length < linkLimits.probeRangesMax;) {
-    const summary = bytes < replicaLimits.batchBytes ? open.pop() : undefined;
+    const summary = bytes < linkLimits.probeBytes ? open.pop() : undefined;
     if (summary === undefined) break;
     taken.push(summary);
     bytes += summary.range.from.length + summary.range.to.length;
