@@ -7,10 +7,13 @@ import type { Clock, Table, TableWrite } from "#ports";
 
 export const prefetchLimits = Object.freeze({
   slowReadMs: 0.25,
-  /** Prefetching is due for `dueMs` once so many of about the last `recentReads` were slow. */
-  slowReadsMin: 3,
+  /**
+   * Prefetching is due for `dueMs` once so many of about the last `recentReads` were slow. On busy
+   * cores a few are slow because the thread was preempted.
+   */
+  slowReadsMin: 8,
   recentReads: 32,
-  dueMs: 10_000,
+  dueMs: 2000,
   batchKeysMax: 16,
   /** Half of Node's threads for files: the log's sync must find a free one. */
   batchesMax: 2,

@@ -48,7 +48,7 @@ async function onSlowDisks(test, { size = 1, keys = 10_000, cacheBytes = undefin
     if (size > 1) await put(cluster.member("m0"), ["probe", "1"]).then(() => cluster.sleep(500));
     cluster.tableReadMs = 1;
     for (const member of cluster.members.values()) {
-      for (const number of [0, 100, 200]) await get(member, keyOf(number));
+      for (let number = 0; number < 1000; number += 100) await get(member, keyOf(number));
       assert.ok(member.machine.reads.isPrefetchDue);
     }
     const before = new Map(cluster.blockedMs);

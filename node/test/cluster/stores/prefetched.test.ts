@@ -49,16 +49,16 @@ async function aTable() {
 }
 
 describe("prefetching from a table", () => {
-  it("is due for a while after a few slow reads, but not after rare ones", async () => {
+  it("is due for a while after several slow reads, but not after one in ten", async () => {
     const { disk, getSync, prefetcher } = await aTable();
     for (let read = 0; read < 1000; read++) {
-      disk.readMs = read % 50 === 0 ? 20 : 0.1;
+      disk.readMs = read % 10 === 0 ? 20 : 0.1;
       getSync(keyOf(0));
       assert.equal(prefetcher.isDue, false);
     }
     disk.readMs = 1;
-    for (let read = 0; read < 4; read++) getSync(keyOf(0));
-    assert.deepEqual([prefetcher.isDue, prefetcher.slowReads], [true, 24]);
+    for (let read = 0; read < 8; read++) getSync(keyOf(0));
+    assert.deepEqual([prefetcher.isDue, prefetcher.slowReads], [true, 108]);
     disk.nowMs += prefetchLimits.dueMs;
     assert.equal(prefetcher.isDue, false);
   });
