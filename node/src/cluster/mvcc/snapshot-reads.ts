@@ -8,6 +8,7 @@ import { Writer, type etcd, type Message } from "@pyralog/chain/codec";
 import { requestLimits } from "./check-request.ts";
 import { holdsBefore } from "./compare.ts";
 import { ClusterError } from "./errors.ts";
+import { KeyHistory } from "./key-history.ts";
 import { isInside, isSingle, keyRange, type KeyRange } from "./key-range.ts";
 import type { Keyspace } from "./key-values.ts";
 import {
@@ -94,7 +95,9 @@ export class SnapshotReads {
     const isUsual = rangeEnd.length === 0 && revision === 0n && !keysOnly && !countOnly;
     if (!isUsual || isFiltered(request) || this.#isClosed) return undefined;
     const { versions } = this.#keyspace;
-    const row = versions.history(latin1FromBytes(key))?.rowBefore(versions.committed);
+    const [{ keys }, name] = [versions.storage.index, latin1FromBytes(key)];
+    const entry = keys.lookUp(name);
+    const row = entry && new KeyHistory(keys, { key: name, entry }).rowBefore(versions.committed);
     return encodeOne(row && versions.encoded(row), header);
   }
 

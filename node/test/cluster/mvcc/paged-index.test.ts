@@ -245,6 +245,8 @@ class Pair {
       Array.from(versions.history(key)?.since(revision) ?? [], ({ main }) => main),
       later.filter((one) => one.key === key).map(({ main }) => main),
     );
+    const { keys } = versions.storage.index;
+    assert.deepEqual(keys.lookUp(key), keys.newest(key));
     const counting = versions.countAt(range, revision);
     let step = counting.next();
     for (; step.done !== true; step = counting.next()) this.revise();
@@ -342,7 +344,10 @@ describe("the index on disk", () => {
         asked.map((key) => key.repeat(10)),
       );
     }
-    const { pages } = versions.storage.index;
+    const { pages, keys: tree } = versions.storage.index;
+    const [{ reads, evictions }, lone] = [cache, [...some, ...some]];
+    for (const key of lone) assert.equal(tree.lookUp(key)?.sub, keys.indexOf(key));
+    assert.ok(3 * (cache.evictions - evictions) < cache.reads - reads, "few leaves are cached");
     const used = () => pages.nextId - pages.spare.length;
     const before = used();
     for (const key of some) pair.write(key, "");

@@ -9,6 +9,7 @@ const pageBytesMin = 128;
 /** A smaller cache gets smaller pages, each of this share of it. */
 const pagesMin = 64;
 const missesPerPause = 16;
+/** A prime, so that reads which each offer a page and a block get both their turns. */
 const offersPerAdmission = 7;
 
 export abstract class Cached {
@@ -112,6 +113,11 @@ export class PageCache {
     return this.bytes + 2 * bytes <= this.bytesMax || ++this.#offers % offersPerAdmission === 0;
   }
 
+  /** The same for the leaf of a lone read, once pages have their share of the room. */
+  admitsPage(): boolean {
+    return 3 * this.#blocks.bytes > this.#room + this.#room / 8 || this.admits(this.pageBytes);
+  }
+
   add(item: Cached): void {
     (item.kind === "page" ? this.#pages : this.#blocks).add(item);
   }
@@ -126,7 +132,7 @@ export class PageCache {
    * blocks go first, down to a third of the room. Unsaved pages leave at least an eighth of it.
    */
   trim(): void {
-    const room = Math.max(this.bytesMax - this.dirtyBytes - this.savingBytes, this.bytesMax / 8);
+    const room = this.#room;
     while (this.#pages.bytes + this.#blocks.bytes > room) {
       if (3 * this.#blocks.bytes > room) this.#blocks.evict();
       else {
@@ -134,5 +140,9 @@ export class PageCache {
         this.evictions++;
       }
     }
+  }
+
+  get #room(): number {
+    return Math.max(this.bytesMax - this.dirtyBytes - this.savingBytes, this.bytesMax / 8);
   }
 }

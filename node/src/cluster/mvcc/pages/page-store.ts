@@ -32,6 +32,8 @@ export interface Unsaved {
   readonly saved: () => void;
 }
 
+const isStored = "the engine has the pages that the index names";
+
 export class PageStore {
   readonly cache: PageCache;
   nextId = 1;
@@ -69,6 +71,17 @@ export class PageStore {
     if (page === undefined) return id === 0 ? new Leaf() : this.#read(id);
     page.isUsed = true;
     return page;
+  }
+
+  /** As `get`, but a full cache seldom takes a leaf. That is then valid until the next read. */
+  glance(id: number): Page {
+    if (id === 0 || this.#pages.has(id) || this.cache.admitsPage()) return this.get(id);
+    const key = pageKey(this.#prefix, id);
+    const committed = this.#committed;
+    const lent = defined(committed.borrowSync?.(key) ?? committed.getSync(key), isStored);
+    if (lent[0] !== pageKinds.leaf) return this.#admit(id, Branch.decode(lent));
+    this.cache.reads++;
+    return new Leaf(lent);
   }
 
   /** The page if it is in memory. */
@@ -179,9 +192,11 @@ export class PageStore {
   }
 
   #read(id: number): Page {
-    const found = this.#committed.getSync(pageKey(this.#prefix, id));
-    const stored = defined(found, "the engine has the pages that the index names");
-    const page = stored[0] === pageKinds.leaf ? new Leaf(stored) : Branch.decode(stored);
+    const stored = defined(this.#committed.getSync(pageKey(this.#prefix, id)), isStored);
+    return this.#admit(id, stored[0] === pageKinds.leaf ? new Leaf(stored) : Branch.decode(stored));
+  }
+
+  #admit(id: number, page: Page): Page {
     page.id = id;
     page.home = this.#pages;
     page.countedBytes = page.memoryBytes;

@@ -8,12 +8,13 @@
 import { assert, finish, type Work } from "@pyralog/chain/base";
 import type { KeyRange } from "../key-range.ts";
 import type { Place } from "../version-records.ts";
+import { Branch } from "./branch.ts";
 import { countRange } from "./count-range.ts";
 import { HotKey } from "./hot-key.ts";
 import { KeyHints } from "./key-hints.ts";
-import type { Entry, Keyed } from "./leaf.ts";
+import { Leaf, type Entry, type Keyed } from "./leaf.ts";
 import type { PageStore } from "./page-store.ts";
-import { top } from "./page.ts";
+import { boundOf, top } from "./page.ts";
 import { TreePath } from "./tree-path.ts";
 
 /** Hot keys take about a twelfth of the cache's size, and `settle` a few milliseconds. */
@@ -60,6 +61,23 @@ export class Tree {
     const entry = this.#entryOf(key);
     if (entry?.isLive === true) this.#hints.remember(key, this.#path);
     return entry;
+  }
+
+  /** As `newest`, for a read that neither a write nor the next key follows. */
+  lookUp(key: string): Entry | undefined {
+    const hot = this.#hotOf(key);
+    if (hot !== undefined) return hot.newest;
+    const hinted = this.#hints.find(key);
+    if (hinted !== undefined) return hinted.entryAt(this.#hints.at);
+    const [store, position] = [this.#store, boundOf(key)];
+    store.cache.trim();
+    let leaf = store.glance(this.root);
+    while (leaf instanceof Branch) leaf = store.glance(leaf.childAt(leaf.search(position)).id);
+    assert(leaf instanceof Leaf, "a page is a branch or a leaf");
+    const at = leaf.search(position);
+    if (!leaf.hasKey(at, key)) return undefined;
+    if (leaf.id !== 0 && leaf.isLive(at)) this.#hints.remember(key, { leaf, at });
+    return leaf.entryAt(at);
   }
 
   /** The key's newest entry at or before the place. */
