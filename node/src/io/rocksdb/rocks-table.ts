@@ -12,6 +12,8 @@ import { WriteBack } from "./write-back.ts";
 
 /** Entries read before yielding to the event loop; a large value counts as several. */
 const scanPage = 500;
+/** A scan also yields after this long, since the disk may be slow. */
+const scanMsMax = 4;
 /** Writes submitted before yielding to the event loop; a large value counts as several. */
 const writesPerTurn = 500;
 const bytesPerWrite = 2_048;
@@ -161,14 +163,14 @@ export class RocksTable implements Table {
   async *scan(range: KeyRange): AsyncIterable<readonly [Uint8Array, Uint8Array]> {
     this.#assertOpen();
     try {
-      let left = scanPage;
+      let [left, endMs] = [scanPage, performance.now() + scanMsMax];
       const entries: Iterable<Entry> = this.#database.getRange(rangeOptions(range));
       for (const { key, value } of entries) {
         yield [key, value];
         left -= 1 + Math.floor(value.length / bytesPerWrite);
-        if (left <= 0) {
-          left = scanPage;
+        if (left <= 0 || performance.now() >= endMs) {
           await systemTimers.pause();
+          [left, endMs] = [scanPage, performance.now() + scanMsMax];
         }
         this.#assertOpen();
       }

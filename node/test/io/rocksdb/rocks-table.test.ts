@@ -71,6 +71,26 @@ describe("reading many entries on another thread", () => {
   });
 });
 
+describe("a scan of a table in RocksDB", () => {
+  it("yields to the event loop between entries that each take long", async () => {
+    const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));
+    const table = await openTable(join(directory, "data.db"));
+    try {
+      await table.write([1, 2, 3].map((at) => ({ key: Uint8Array.of(at), value: prng.bytes(1) })));
+      const seen = [];
+      for await (const [[key]] of table.scan({ from: Uint8Array.of(1) })) {
+        seen.push(key);
+        setImmediate(() => seen.push("turn"));
+        for (const endMs = performance.now() + 5; performance.now() < endMs;);
+      }
+      assert.deepEqual(seen, [1, "turn", 2, "turn", 3, "turn"]);
+    } finally {
+      await table.close();
+      rmSync(directory, { recursive: true });
+    }
+  });
+});
+
 /** Writes 300 KB to a buffer of 1 MB, and counts the sorted files before it is closed. */
 async function filesAfter(batches: number): Promise<number> {
   const directory = mkdtempSync(join(tmpdir(), "pyralog-table-"));
