@@ -19,6 +19,8 @@ export const linkLimits = Object.freeze({
   answerMsMax: 30_000,
   /** A forwarded request with all its retries; below the data API's own timeout. */
   forwardMsMax: 6_500,
+  /** A forwarded bulk batch is held back for so long at most, which leaves time to write it. */
+  pacedMsMax: 2_000,
   /** A shard that answers no call is probed, and is given up before etcdctl's default timeout. */
   probeMs: 1_000,
   silentMsMax: 4_000,
