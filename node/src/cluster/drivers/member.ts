@@ -116,10 +116,7 @@ export class ClusterMember implements ClusterBackend {
     this.#checkpoints = checkpoints;
     const syncs = new SlowSyncs(clock);
     this.pacing = new Pacing({ ...options, state, table, checkpoints, syncs });
-    const applied = (): void => {
-      this.#checkpoints.consider(options.failed);
-      this.levels.consider();
-    };
+    const applied = (): void => this.#applied();
     const stamp = createStamp({ ...options, state });
     const appended: ReadAhead["appended"] = (entries) => this.readAhead.appended(entries);
     const calls = { appended, applied, groupOf, ask, stamp };
@@ -157,6 +154,11 @@ export class ClusterMember implements ClusterBackend {
     this.#presence = new OwnPresence({ ...own, standing: this.standing });
     this.#traffic = this.#createTraffic();
     this.#others.follow();
+  }
+
+  #applied(): void {
+    this.#checkpoints.consider(this.#options.failed);
+    this.levels.consider();
   }
 
   #createTraffic(): PeerTraffic {

@@ -5,7 +5,7 @@ import { finish, textFromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { ClusterHandler } from "../../../src/api/etcd/cluster-handler.ts";
 import { keyValueMethods } from "../../../src/api/etcd/services/key-value.ts";
-import { aCompaction, aDelete, aPut, aRange, Cluster } from "../mvcc/a-cluster.ts";
+import { aCompaction, aDelete, aPut, aRange, aTxn, Cluster, putInside } from "../mvcc/a-cluster.ts";
 import { ACluster, get, put } from "./a-cluster.ts";
 
 const keyOf = (number: number) => String(number).padStart(6, "0");
@@ -33,7 +33,7 @@ async function driven(work) {
 }
 
 /** Members with empty caches, which have found their disks slow. */
-async function onSlowDisks(test, { size = 1, keys = 10_000, cacheBytes = undefined } = {}) {
+async function onSlowDisks(test, { size = 1, keys = 10_000, cacheBytes } = {}) {
   const cluster = new ACluster({ size });
   cluster.cacheBytes = cacheBytes;
   await cluster.world.finish(async () => {
@@ -118,7 +118,7 @@ describe("a member with a slow disk", () => {
       const { cache } = machine.storage;
       cache.isPauseDue();
       assert.equal(cache.isPauseDue(), false);
-      assert.ok(machine.readAhead(keyOf(7000)));
+      assert.equal(machine.readAhead(keyOf(7000)), true);
       assert.equal(cache.isPauseDue(), true);
     }));
 
@@ -139,6 +139,22 @@ describe("a member with a slow disk", () => {
         assert.deepEqual(blockedMs(), [0, 0, 0]);
       },
       { size: 3 },
+    ));
+
+  it("keeps a read from queueing behind the pages of many appended entries", () =>
+    onSlowDisks(
+      async ({ cluster, member }) => {
+        for (let first = 1000; first < 40_000; first += 1000) {
+          const failure = Array.from({ length: 20 }, (_, at) => putInside(keyOf(first + 50 * at)));
+          const request = { ...etcd.internalRaftRequestWire.empty(), ...aTxn({ failure }) };
+          const data = etcd.internalRaftRequestWire.encode(request);
+          member.readAhead.appended([{ type: 0, data }]);
+        }
+        const { nowMs } = cluster.world;
+        await driven(member.machine.reads.prefetch([{ range: aRange(keyOf(39_990)) }]));
+        assert.ok(cluster.world.nowMs - nowMs <= 8, `${cluster.world.nowMs - nowMs} ms`);
+      },
+      { keys: 40_000 },
     ));
 
   it("reports a failed read, and goes on", () =>
@@ -164,13 +180,17 @@ describe("a member with a slow disk", () => {
 });
 
 async function compare({ member }, actions) {
-  const [model, checks] = [new Cluster({ cacheBytes: 2 ** 24 }), []];
+  const model = new Cluster({ cacheBytes: 2 ** 24 });
+  const checks: Promise<unknown[]>[] = [];
   for (const batch of batchesOf(1000)) model.tell(batch);
   const check = (workOf) => {
     const wanted = finish(workOf(model.machine));
     checks.push(driven(workOf(member.machine)).then((found) => [found, wanted]));
   };
-  const write = (request) => Promise.all([model.tell(request), member.propose(request)]);
+  const write = async (request) => {
+    model.tell(request);
+    await member.propose(request);
+  };
   for (const [kind, number] of actions) {
     const [key, end] = [keyOf(number), keyOf(number + 300)];
     if (kind === "put") await write(aPut(`${key}=${valueOf(checks.length)}`));

@@ -2,8 +2,7 @@ import assert from "node:assert/strict";
 import { setImmediate } from "node:timers/promises";
 import fc from "fast-check";
 import { describe, it } from "mocha";
-import { GroupTable } from "#cluster/stores";
-import { prefetchLimits } from "../../../src/cluster/stores/prefetched.ts";
+import { GroupTable, prefetchLimits } from "#cluster/stores";
 
 const keyOf = (number: number) => Uint8Array.of(number);
 const keysUntil = (count: number) => Array.from({ length: count }, (_, at) => keyOf(at));
@@ -113,7 +112,7 @@ describe("prefetching from a table", () => {
         for (const [kind, number] of actions) {
           if (kind === "fetch") void prefetcher.fetch([keyOf(number % 2)]);
           else if (kind === "step") await step(number);
-          else if (!isWriting[number % 2]) void write(number % 2);
+          else if (isWriting[number % 2] === false) void write(number % 2);
           for (const at of [0, 1]) assert.ok(getSync(keyOf(at))[0] >= written[at]);
         }
       }),

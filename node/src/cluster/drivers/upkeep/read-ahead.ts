@@ -3,7 +3,7 @@
  * writes pass these reads, whereas they would wait for the same reads within the batch's entry.
  * On a slow disk, the pages of a short entry are fetched while the log is synced.
  */
-import { bytesFromLatin1, defined, finish, latin1FromBytes } from "@pyralog/chain/base";
+import { bytesFromLatin1, finish, latin1FromBytes } from "@pyralog/chain/base";
 import { etcd } from "@pyralog/chain/codec";
 import { decodeLogEntry, firstTouched, nameFromSpan, type KeyRange } from "#cluster/mvcc";
 import { entryType, type Entry } from "#cluster/raft";
@@ -28,7 +28,8 @@ const readsPerTurn = 16;
 const cacheShare = 1 / 4;
 /** A longer entry is not worth decoding twice. */
 const entryBytesMax = 8 * 1024;
-const appendedKeysMax = 128;
+/** Fetched at one time. Clients' reads queue behind them, and an entry may never use its pages. */
+const appendedKeysMax = 64;
 
 export class ReadAhead {
   readonly #parts: Parts;
@@ -36,6 +37,7 @@ export class ReadAhead {
   readonly #asked = new Set<number>();
   /** The batch that came last. Batches keep their order. */
   #last: Promise<void> | undefined;
+  #appendedKeys = 0;
   #isClosed = false;
 
   constructor(parts: Parts) {
@@ -71,9 +73,7 @@ export class ReadAhead {
   /** Call with the entries that a log takes. Nothing waits for this. */
   appended(entries: readonly Entry[]): void {
     if (entries.length === 0 || !this.#parts.state.machine.reads.isPrefetchDue) return;
-    const fetch = async (): Promise<boolean> =>
-      await this.#fetch(firstTouched(shortRequestsOf(entries), appendedKeysMax));
-    fetch().catch((error: unknown) => this.#failed(error));
+    this.#fetchAppended(entries).catch((error: unknown) => this.#failed(error));
   }
 
   close(): void {
@@ -86,24 +86,35 @@ export class ReadAhead {
     const { bytesMax, pageBytes } = state.machine.storage.cache;
     const uncached: string[] = [];
     try {
-      for (let at = 0; at < keys.length; at++) {
+      for (let [at, pausedAt] = [0, 0]; at < keys.length; at += readsPerTurn) {
         if (this.#isClosed || uncached.length * pageBytes >= bytesMax * cacheShare) break;
-        if (state.machine.reads.isPrefetchDue) {
-          const next = keys.slice(at, at + readsPerTurn);
-          at += next.length - 1;
-          if (!(await this.#fetch(next.map((from) => ({ from, to: `${from}\0` }))))) continue;
+        const [{ machine }, next] = [state, keys.slice(at, at + readsPerTurn)];
+        if (!machine.reads.isPrefetchDue) {
+          uncached.push(...next.filter((key) => machine.readAhead(key)));
+        } else if (await this.#fetch(next.map((from) => ({ from, to: `${from}\0` })))) {
           uncached.push(...next);
-        } else {
-          const key = defined(keys[at], "the index is within the keys");
-          if (!state.machine.readAhead(key) || uncached.push(key) % readsPerTurn > 0) continue;
-          await timers.pause();
         }
+        if (uncached.length < pausedAt + readsPerTurn) continue;
+        pausedAt = uncached.length;
+        await timers.pause();
         if (clock.monotonicMs() >= endMs) break;
       }
     } catch (error) {
       this.#failed(error);
     }
     return uncached;
+  }
+
+  async #fetchAppended(entries: readonly Entry[]): Promise<void> {
+    const room = appendedKeysMax - this.#appendedKeys;
+    if (room <= 0) return;
+    const ranges = firstTouched(shortRequestsOf(entries), room);
+    this.#appendedKeys += ranges.length;
+    try {
+      await this.#fetch(ranges);
+    } finally {
+      this.#appendedKeys -= ranges.length;
+    }
   }
 
   /** Returns whether any page had to be fetched. */
