@@ -30,6 +30,7 @@ import { totalsLimits } from "@pyralog/circuits/totals-wires";
 import { rotationLimits } from "@pyralog/governance/staking";
 import { backupLimits } from "#backup";
 import { pacingLimits, quotaLimits, slowSyncLimits } from "#cluster/drivers";
+import { prefetchLimits } from "#cluster/stores";
 import { requestLimits } from "#cluster/mvcc";
 import { driverLimits } from "#validator/drivers";
 import { sequencerLimits } from "#validator/sequencer";
@@ -98,6 +99,7 @@ const defaults = {
   "node/cluster/mvcc": requestLimits,
   "node/cluster, quota": quotaLimits,
   "node/cluster, pacing": pacingLimits,
+  "node/cluster, prefetching": prefetchLimits,
   "node/cluster, slow syncs": slowSyncLimits,
   "node/cluster/replicas": replicaLimits,
   "node/cluster/shards/commit": commitLimits,
