@@ -98,6 +98,17 @@ export class Replicator {
     return work.then(ok, (error: unknown) => refused(asClusterError(error)));
   }
 
+  /**
+   * After a compaction that covers all shards, waits for one member of each to remove its versions.
+   * That can take far longer than a proposal may. @throws ClusterError
+   */
+  async cleaned(revision: bigint): Promise<void> {
+    if (!this.sharding.reads.isCommon(revision)) return;
+    await this.sharding.reads.cleaned().catch((error: unknown) => {
+      throw asClusterError(error);
+    });
+  }
+
   /** Whether the keys are read through `sharding.reads`: no other cluster is their home. */
   isUnified(request: Request): boolean {
     const { routes } = this.#parts.replicas;
@@ -182,7 +193,6 @@ export class Replicator {
     if (compaction !== undefined && this.sharding.reads.isCommon(compaction.revision)) {
       await this.#authorize(request);
       await this.sharding.reads.compact(Number(compaction.revision));
-      if (compaction.physical) await this.sharding.reads.cleaned();
       return { kind: "compaction", response: { header: undefined }, revision: this.revisionFloor };
     }
     try {

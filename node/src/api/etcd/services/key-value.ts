@@ -50,7 +50,10 @@ export function keyValueMethods(handler: ClusterHandler): Methods {
       async (compaction, caller) => {
         handler.assertAdministrator(caller);
         const outcome = await handler.propose({ compaction }, caller);
-        if (compaction.physical) await cleaned(handler);
+        if (compaction.physical) {
+          await handler.replicator?.cleaned(compaction.revision);
+          await cleaned(handler);
+        }
         return { header: handler.header(outcome.revision) };
       },
     ),

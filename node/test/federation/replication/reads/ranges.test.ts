@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { etcd } from "@pyralog/chain/codec";
 import { commitCommandWire } from "#cluster/shards";
+import { ClusterHandler } from "../../../../src/api/etcd/cluster-handler.ts";
+import { keyValueMethods } from "../../../../src/api/etcd/services/key-value.ts";
 import { openSnapshot } from "../../../../src/api/etcd/sql/open-snapshot.ts";
 import {
   activeActive,
@@ -163,8 +165,15 @@ describe("a compaction of shards", () => {
       const cleaning = { isDone: false };
       const done = sleep(20_000).then(() => (cleaning.isDone = true));
       c2.backend.cleaned = () => done;
-      const answer = await c0.replicator.propose({ compaction: { revision, physical: true } });
-      assert.deepEqual([answer.kind, cleaning.isDone], ["ok", true]);
+      const handler = new ClusterHandler({ ...c0, nowSecond: () => 0 });
+      const propose = handler.propose.bind(handler);
+      const whenProposed = [];
+      handler.propose = (...args) =>
+        propose(...args).finally(() => whenProposed.push(cleaning.isDone));
+      const request = etcd.compactionRequestWire.encode({ revision, physical: true });
+      await keyValueMethods(handler)["/etcdserverpb.KV/Compact"].answer(request, {});
+      // A proposal times out after a few seconds, so the wait must not be part of it.
+      assert.deepEqual([whenProposed, cleaning.isDone], [[false], true]);
     }),
   );
 
