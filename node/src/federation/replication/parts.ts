@@ -50,7 +50,8 @@ export interface ReplicatorParts {
 /** A user whose permissions the log checks, or one that another shard has checked. */
 export type Asker = Partial<Pick<etcd.InternalRaftRequest, "header" | "forUser">>;
 
-const stepsPerTurn = 128;
+/** A slice of long work ends at either bound. A step is long if it waits for the disk. */
+const [stepsPerTurn, sliceMs] = [128, 4];
 /** Transient refusals caused by a transaction across clusters or shards. */
 export const locked: readonly string[] = ["KEY_HELD", "KEY_LOCKED", "CHAIN_BEHIND"];
 
@@ -133,11 +134,13 @@ export class Parts {
 
   /** Runs long work in slices. `check` throws if it must not go on after a pause. */
   async inSlices<Value>(work: Work<Value>, check?: () => void): Promise<Value> {
-    for (let steps = 1; ; steps++) {
+    for (let [steps, endMs] = [1, this.monotonicMs + sliceMs]; ; steps++) {
       const step = work.next();
       if (step.done === true) return step.value;
-      if (step.value === undefined && steps % stepsPerTurn > 0) continue;
+      const isOver = steps % stepsPerTurn === 0 || this.monotonicMs >= endMs;
+      if (step.value === undefined && !isOver) continue;
       await (step.value ?? this.given.timers.pause());
+      endMs = this.monotonicMs + sliceMs;
       check?.();
     }
   }

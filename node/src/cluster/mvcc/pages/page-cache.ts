@@ -90,7 +90,12 @@ export class PageCache {
 
   /** The measure by which long work yields: `reads`, with a slow one counted as many. */
   get misses(): number {
-    return this.reads + missesPerPause * (this.#engine?.slowReads ?? 0);
+    return this.reads + missesPerPause * this.slowReads;
+  }
+
+  /** The reads so far that waited for the disk. */
+  get slowReads(): number {
+    return this.#engine?.slowReads ?? 0;
   }
 
   /** Whether changed pages take so much of the budget that they should be saved. */

@@ -37,9 +37,18 @@ class Batch {
   readonly taken: VersionBatch["versions"][number][] = [];
   visits = 0;
   #bytes = 0;
+  #slowReads: number;
 
   constructor(versions: Versions) {
     this.versions = versions;
+    this.#slowReads = versions.cache.slowReads;
+  }
+
+  /** Whether a read has waited for the disk since the last call. */
+  hasWaited(): boolean {
+    const before = this.#slowReads;
+    this.#slowReads = this.versions.cache.slowReads;
+    return this.#slowReads > before;
   }
 
   get isFull(): boolean {
@@ -50,11 +59,14 @@ class Batch {
     );
   }
 
-  /** Takes whole revisions, and returns the next one if the batch is full before the end. */
-  takeHistory(
+  /**
+   * Takes whole revisions, and returns the next one if the batch is full before the end.
+   * @yields after a read that waited for the disk
+   */
+  *takeHistory(
     history: KeyHistory,
     { start, end }: Record<"start" | "end", number>,
-  ): number | undefined {
+  ): Work<number | undefined> {
     let last = 0;
     this.visits++;
     for (const version of history.since(start)) {
@@ -62,6 +74,7 @@ class Batch {
       if (this.isFull && last > 0 && version.main > last) return version.main;
       this.take(version);
       last = version.main;
+      if (this.hasWaited()) yield;
     }
     return undefined;
   }
@@ -84,7 +97,8 @@ function* readKeys(batch: Batch, asked: Asked): Work<Cursor | undefined> {
     for (const history of histories) {
       const kept = history.at(compactRevision)?.main ?? compactRevision;
       const start = Math.max(kept, history.key === first ? from.main : 0);
-      const main = batch.isFull ? start : batch.takeHistory(history, { start, end: baseRevision });
+      const span = { start, end: baseRevision };
+      const main = batch.isFull ? start : yield* batch.takeHistory(history, span);
       if (main !== undefined) return { ...from, key: bytesFromLatin1(history.key), main };
     }
     yield;
@@ -100,7 +114,7 @@ function* readChanges(batch: Batch, asked: Asked): Work<Cursor | undefined> {
     if (main > stableRevision) break;
     if (batch.isFull) return { ...changesFrom(main), sub };
     if (isInside(range, history.key)) batch.take(version);
-    if (++batch.visits % keysPerStep === 0) yield;
+    if (++batch.visits % keysPerStep === 0 || batch.hasWaited()) yield;
   }
   return undefined;
 }
