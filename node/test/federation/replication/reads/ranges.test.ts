@@ -165,7 +165,8 @@ describe("a compaction of shards", () => {
       const cleaning = { isDone: false };
       const done = sleep(20_000).then(() => (cleaning.isDone = true));
       c2.backend.cleaned = () => done;
-      const handler = new ClusterHandler({ ...c0, nowSecond: () => 0 });
+      const { backend, replicator } = c0;
+      const handler = new ClusterHandler({ backend, replicator, nowSecond: () => 0 });
       const propose = handler.propose.bind(handler);
       const whenProposed = [];
       handler.propose = (...args) =>
